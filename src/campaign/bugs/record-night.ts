@@ -11,6 +11,7 @@ import { givenOptionsOf } from '../changed/given-options.js';
 import { bugsAfterNight } from './after-night.js';
 import { bisectCommand } from './git.js';
 import { openBugFolder } from './open-folder.js';
+import { memoryUpdateOf } from './record-memory.js';
 
 const MOST_NIGHTS = 90;
 
@@ -31,6 +32,7 @@ export async function recordNight(own: RunFolder, state: BugsState, judged: () =
   const all = before.history?.nights ?? [];
   // Shards may be merged again, as with one that was missing. That replaces their night.
   const earlier = all.at(-1)?.at === state.at ? all.slice(0, -1) : all;
+  const memory = memoryUpdateOf(state.folder, record);
   const night: NightlyResult = {
     at: state.at,
     commit: state.commit,
@@ -39,8 +41,9 @@ export async function recordNight(own: RunFolder, state: BugsState, judged: () =
     verdict: record.bugs?.verdict ?? record.verdict,
     ...testedTotalsOf(record),
     states: Object.fromEntries(bugs.map((bug) => [bug.name, bug.state])),
+    progress: memory?.progress,
   };
-  const nights = [...earlier, night].slice(-MOST_NIGHTS);
+  const nights = [...earlier.map(night.progress ? withoutLost : (each) => each), night].slice(-MOST_NIGHTS);
   const schedules = new Map(before.schedules);
   for (const { examined } of state.occurrences)
     if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
@@ -53,9 +56,14 @@ export async function recordNight(own: RunFolder, state: BugsState, judged: () =
   try {
     writeBugFolder({ ...before, bugs, schedules, history });
     state.nights = nights;
+    memory?.write();
   } finally {
     if (state.news.some(({ fixed }) => !fixed)) writeBugFolder({ path: copy, bugs, schedules, history });
   }
+}
+
+function withoutLost(night: NightlyResult): NightlyResult {
+  return night.progress?.lost ? { ...night, progress: { ...night.progress, lost: undefined } } : night;
 }
 
 /** Joins what the shards have shown. {@link recordNight} then gives the news. */

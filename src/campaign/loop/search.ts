@@ -13,6 +13,7 @@ import {
   type TallyRow,
 } from '../../results/store/campaign-record.js';
 import { copyRun } from '../../results/store/copy-run.js';
+import type { NightLog } from '../../results/store/night-log.js';
 import { readCampaign } from '../../results/store/open-campaign.js';
 import { parseRecord } from '../../results/store/parse-record.js';
 import type { ResultKind, ResultsStore, RunFolder } from '../../results/store/results.js';
@@ -56,6 +57,8 @@ export interface SearchOptions {
 export interface SearchEnvironment extends CampaignEnvironment {
   /** The search to continue, in a new folder. Its options must be those of this one. */
   readonly earlier?: CampaignRecord | undefined;
+  /** Hunts only: the log to begin with, which has the memory of an earlier night. Default: that of the folder of bugs. */
+  readonly repeated?: NightLog | undefined;
 }
 
 /**

@@ -7,9 +7,12 @@ import type { RunSummary } from '../runs/run-summary.js';
 import { FailureAvoidance } from './avoidance.js';
 import type { HuntedCluster } from './clusters/cluster.js';
 import { EpisodeMemory } from './episodes/memory.js';
+import { Remembered } from './episodes/remembered.js';
 import { continuations } from './follow-ups/follow-warnings.js';
 import { repeatsAlone } from './follow-ups/repeats.js';
+import { nightLogger } from './night-logger.js';
 import { PlayedScenarios } from './played-scenarios.js';
+import { possibleScenarios } from './possible-scenarios.js';
 import { teaches } from './run-overlap.js';
 import type { Search } from './search.js';
 import type { HuntContext, Plan, Source, Turn, TurnRuns } from './source.js';
@@ -19,6 +22,8 @@ import { openingRuns } from './sources/opening.js';
 import { otherScenarios } from './sources/other-scenarios.js';
 import { ownPlugins } from './sources/own-plugins.js';
 import { randomRuns } from './sources/random-runs.js';
+import { rememberedRuns } from './sources/remembered-runs.js';
+import { standardAgain } from './sources/standard-again.js';
 import { standardRuns } from './sources/standard-runs.js';
 import { testCommandRuns } from './sources/test-commands.js';
 
@@ -29,11 +34,14 @@ const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
   openingRuns,
   standardRuns,
   ownPlugins,
+  standardAgain,
   lastingFaults,
   otherScenarios,
+  rememberedRuns,
   sharedEpisodes,
   randomRuns,
   continuations,
+  nightLogger,
 ];
 
 /** The search gives up if the cluster fails to start in this many runs from the beginning. Later runs would fail too. */
@@ -59,14 +67,15 @@ export class Planner {
   ) {
     const { state, drawer } = hunt;
     const { overlap, opening } = cluster;
-    const episodes = opening && new EpisodeMemory(hunt, record, opening);
+    const remembered = new Remembered(state.night?.memory);
+    const episodes = opening && new EpisodeMemory(hunt, record, opening, remembered);
     // A run with episodes is too costly to repeat a failure, so there a failure teaches as soon as it is counted.
     const avoidance = new FailureAvoidance(hunt, record, overlap.lanes, (earlier, number) =>
       episodes ? true : teaches(overlap, earlier, number),
     );
-    const standard = new PlayedScenarios(state.classics, drawer, state.lastRun > 0);
+    const standard = new PlayedScenarios(state.classics, drawer, state.lastRun > 0, remembered);
     this.earlierMs = record.wallMs;
-    this.search = { ...hunt, record, overlap, avoidance, standard, episodes };
+    this.search = { ...hunt, record, overlap, avoidance, remembered, standard, episodes };
     this.sources = [cluster.pace?.(record), ...first, ...SOURCES.map((sourceOf) => sourceOf(this.search))].filter(
       (source) => source !== undefined,
     );
@@ -138,10 +147,11 @@ export class Planner {
   }
 
   private async plan(turn: Turn): Promise<Plan> {
-    const { episodes } = this.search;
+    const { episodes, state } = this.search;
     // The last source with runs always has one.
     const plan = (await this.firstOf((source) => source.next?.(turn))) as Plan;
     episodes?.expect(turn.number, plan.origins ?? []);
+    if (state.night?.scenarios.length === 0) state.night.scenarios = await possibleScenarios(this.search);
     return this.cluster.fitted?.(plan) ?? plan;
   }
 

@@ -10,6 +10,7 @@ import {
 import { pausesThreads } from '../drawing/audits.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
+import type { Remembered } from './episodes/remembered.js';
 
 /** The standard scenario of a run, or that of each episode. */
 type Names = readonly (string | undefined)[];
@@ -26,7 +27,9 @@ export class PlayedScenarios {
     private readonly state: StandardScenariosState | undefined,
     private readonly drawer: RunDrawer,
     private isJustResumed: boolean,
+    private readonly remembered: Remembered,
   ) {
+    if (state && !remembered.isEmpty) state.earlier ??= state.unplayed.filter((name) => remembered.hasPlayed(name));
     if (!state || drawer.target.givenOptions.episodes) return;
     // Other hunts draw such faults often enough, and should not seem to lack them.
     const ofEpisodes = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes('episodes')).map(({ name }) => name);
@@ -38,6 +41,26 @@ export class PlayedScenarios {
   possible(): Promise<StandardScenario[]> {
     this.surveyed ??= this.survey();
     return this.surveyed;
+  }
+
+  /** Those that no earlier night has played, the least tried first. A hunt begins with them. */
+  opening(): Promise<StandardScenario[]> {
+    return this.leastTriedFirst(false);
+  }
+
+  /** The others, the least tried first. */
+  earlier(): Promise<StandardScenario[]> {
+    return this.leastTriedFirst(true);
+  }
+
+  ranEarlier(name: string): boolean {
+    return this.state?.earlier?.includes(name) ?? false;
+  }
+
+  private async leastTriedFirst(ranEarlier: boolean): Promise<StandardScenario[]> {
+    return (await this.possible())
+      .filter(({ name }) => this.ranEarlier(name) === ranEarlier)
+      .sort((left, right) => this.remembered.tried(left.name) - this.remembered.tried(right.name));
   }
 
   /**
@@ -89,7 +112,7 @@ export class PlayedScenarios {
   /** The unplayed standard scenarios, without those that would wait for functions that Assay cannot see. */
   private leftOver(): string[] {
     const { showsFunctions } = this.drawer.target;
-    return ALL_STANDARD_SCENARIOS.filter(({ name }) => this.state?.unplayed.includes(name))
+    return ALL_STANDARD_SCENARIOS.filter(({ name }) => this.state?.unplayed.includes(name) && !this.ranEarlier(name))
       .filter(({ variants }) => showsFunctions || !variants.flat().some(pausesThreads))
       .map(({ name }) => name);
   }
@@ -129,6 +152,7 @@ export function mergeUnplayedScenarios(
     ...(states.every(({ all }) => all) && { all: first.all }),
     unplayed,
     impossible,
+    ...(first.earlier && { earlier: first.earlier }),
     ...(ineffective.length > 0 && { ineffective }),
     ...(interrupted.length > 0 && { interrupted }),
     ...(completed && { completed }),

@@ -1,3 +1,4 @@
+import { recoveryMsOf } from '../../checkers/liveness/availability.js';
 import { type Checker, idleChecker } from '../../core/contracts/checker.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import type { System } from '../../core/contracts/system.js';
@@ -241,6 +242,7 @@ function summaryOf(
       undefined,
     ),
     neverTaken: actionsNeverTakenIn(record.checks),
+    recoveryMs: recoveryMsOf(record.checks),
     ...(record.assertions && { assertions: record.assertions }),
   };
   if (isKept) return { ...summary, runId, record };

@@ -76,6 +76,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly warned?: readonly RunWithWarning[];
   readonly moments?: readonly InjectionPoint[];
   readonly calibration?: Calibration;
+  /** From the last heal until the cluster served again. */
+  readonly recoveryMs?: number | undefined;
   readonly tried?: WatchedTry;
   /** Where the time of the run and its repeats went. */
   readonly spentMs?: TimeSpent;

@@ -29,6 +29,7 @@ import { sumOfOccurrences } from '../../results/verdict/occurrences.js';
 import { sumReadRunCounts } from '../../results/verdict/read-messages.js';
 import { sumOf } from '../../results/verdict/tally.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
+import { withMemoryFlag } from '../bugs/memory-flag.js';
 import { mergeBugStates } from '../bugs/record-night.js';
 import { mergedBuild } from '../certificate/one-build.js';
 import { createCampaign, finishCampaign, judgeCampaign } from '../loop/campaign-files.js';
@@ -155,6 +156,7 @@ async function storeMerged(
     }
   }
   const { folder, record } = createCampaign(store, whole, new Date(startMs));
+  record.command = withMemoryFlag(record, folder.path);
   return await finishCampaign(folder, record, rules, { store, signKey });
 }
 

@@ -57,6 +57,12 @@ export const AVAILABILITY_CHECK = 'availability';
 /** A key of its facts: the nodes that crashed, and that the run did not start again. */
 export const STILL_CRASHED_FACT = 'stillCrashed';
 
+/** How long the cluster took to serve again after the last heal. Undefined if it had no fault, or did not serve. */
+export function recoveryMsOf(checks: readonly Pick<CheckResult, 'checker' | 'facts'>[]): number | undefined {
+  const ms = checks.find(({ checker }) => checker === AVAILABILITY_CHECK)?.facts.recoveryMs;
+  return typeof ms === 'number' ? Math.max(0, ms) : undefined;
+}
+
 /** See {@link availability}. */
 export class Availability implements ProgressRule {
   readonly name = AVAILABILITY_CHECK;

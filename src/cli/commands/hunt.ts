@@ -11,6 +11,7 @@ import { maxRealTimeRuns } from '../../run/machine/admission-control.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { bugsFlag, workloadFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';
+import { memoryFlag, repeatedNight } from '../flags/memory-flag.js';
 import { parsePluginSpecs } from '../flags/parse-plugins.js';
 import { addSearchFlags, chosenSearch, type SearchFlags } from '../flags/search-flags.js';
 import { choiceFlag, integerFlag } from '../flags/typed-flags.js';
@@ -50,6 +51,7 @@ export function addHuntCommand(program: Command, session: Session): void {
     new Option('--without-traces', "ignore the nodes' traces, and the messages between servers"),
   ])
     .addOption(bugsFlag())
+    .addOption(memoryFlag())
     .addHelpText(
       'after',
       `\n${DURATION_HELP}\nSystem options that you pass are the same in every run.\nIf the adapter allows it, the hunt chooses the remaining options at random.`,
@@ -60,11 +62,12 @@ export function addHuntCommand(program: Command, session: Session): void {
       requireCampaignPlugins(catalogue);
       const { options, limits } = chosenSearch(command, HUNT_KIND, system, catalogue);
       const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
+      const repeated = repeatedNight(flags.memoryOf, flags.results);
       const width = describeWidth(traitsOf(backend, catalogue), flags.jobs ?? limits.earlier?.limits?.jobs);
       session.note(`Hunting bugs in ${system.name}, seed ${seed}, ${width}. Ctrl-C ends the hunt.`);
       const { record } = await performCampaign(
         { session, command, catalogue, system: system.name, earlier: limits.earlier, documentOf: huntFileOf },
-        (environment) => hunt(options, { ...environment, ...limits }),
+        (environment) => hunt(options, { ...environment, ...limits, repeated }),
       );
       noteUnusedServerFlags(flags, record, catalogue, session);
     });

@@ -29,6 +29,7 @@ export interface SearchFlags extends CampaignFlags {
   readonly withoutTraces?: boolean;
   readonly calibration?: Calibration;
   readonly startTimeout?: number;
+  readonly memoryOf?: string;
   /** Explorations only. */
   readonly faults?: number;
 }

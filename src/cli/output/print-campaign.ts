@@ -69,6 +69,7 @@ import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHuntCoverage } from '../../results/words/describe-hunt-coverage.js';
 import { joinByReason } from '../../results/words/describe-left-out.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
+import { describeAllNights, describeMemoryWarning } from '../../results/words/describe-nights.js';
 import {
   describeChangedProgram,
   describeUnavailable,
@@ -194,11 +195,13 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...((isResult && evidence && wrap(evidence.summary, SCREEN.columns).split('\n')) || []),
           ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
           changes,
+          ...wrap(describeAllNights(record) ?? '', SCREEN.columns).split('\n'),
         ]),
         urgent: texts([
           !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
           describeChangedProgram(record.hunt?.changedAfter),
           describeUnplayedScenarios(record),
+          describeMemoryWarning(record),
           !isResult && !isHunt && isEvidenceNews(record) && evidence?.summary,
           evidence?.wayOut,
           ...describeHuntCoverage(record).filter((text) => text.startsWith('Gap: ')),

@@ -20,6 +20,7 @@ import {
   testedLittle,
 } from '../words/describe-bugs.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../words/describe-faults-tested.js';
+import { describeAllNights, describeMemoryWarning } from '../words/describe-nights.js';
 import { describeUnavailable } from '../words/describe-result.js';
 import { describeUnplayedScenarios } from '../words/describe-unplayed-scenarios.js';
 import { verdictWordOf } from './campaign/banner.js';
@@ -49,6 +50,7 @@ export function renderSummary(campaign: CampaignRecord): string {
   const blocks: Block[] = [
     bugs ? `## Bugs: ${describeBugChanges(bugs)}` : `## ${plain(system)}`,
     `**${verdict}.** ${plain(sentences.filter(Boolean).join(' '))}`,
+    ...[describeMemoryWarning(campaign), describeAllNights(campaign)].map((text) => text && plain(text)),
     propertiesTable(propertiesOfCampaign(campaign)),
     plain(describeScope(campaign)),
     ...(bugs

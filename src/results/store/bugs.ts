@@ -73,6 +73,23 @@ export const bugFileSchema = z.strictObject({
   schedules: z.array(bugScheduleSchema).min(1),
 });
 
+/** How far the hunts of all nights in the memory have come. */
+const progressSchema = z.object({
+  nights: natural,
+  scenarios: z.object({ tried: natural, onThisBuild: natural, of: natural }),
+  functions: natural,
+  situations: natural,
+  /** The time of all runs, of those since a function or a situation was last new, and of the untried scenarios. */
+  cpuMs: natural,
+  sinceNewMs: natural,
+  restMs: natural.optional(),
+  /** What this night measured. */
+  electionMs: natural.optional(),
+  recoveryMs: natural.optional(),
+  /** The functions and situations that earlier nights reached, and recent ones have not. Only in the last night. */
+  lost: z.object({ count: natural, names: z.array(z.string()) }).optional(),
+});
+
 const nightSchema = momentSchema.extend({
   number: natural,
   campaign: z.string(),
@@ -81,6 +98,8 @@ const nightSchema = momentSchema.extend({
   operations: natural,
   episodes: natural,
   states: z.record(z.string(), z.enum(BUG_STATES)),
+  /** Only for a hunt that has added to the memory. */
+  progress: progressSchema.optional(),
 });
 
 /** `nights.json`. The options are those that the last campaign was given. */
@@ -179,6 +198,7 @@ export type TimeAndCommit = z.infer<typeof momentSchema>;
 export type Symptom = z.infer<typeof symptomSchema>;
 export type HeadlineAndStory = z.infer<typeof toldSchema>;
 export type BugSchedule = z.infer<typeof bugScheduleSchema>;
+export type NightProgress = z.infer<typeof progressSchema>;
 export type NightlyResult = z.infer<typeof nightSchema>;
 export type NightlyHistory = Omit<z.infer<typeof nightsFileSchema>, 'format'>;
 export type BugReplay = z.infer<typeof replaySchema>;

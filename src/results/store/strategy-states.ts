@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
 import { faultGridSchema } from './fault-grid.js';
+import { nightLogSchema } from './night-log.js';
 import { triggerCountsSchema } from './occurrences.js';
 import { commandCountsSchema, runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
@@ -93,6 +94,8 @@ export const standardScenariosSchema = z.object({
   /** Those whose run the user or the budget has stopped. */
   interrupted: z.array(z.string()).optional(),
   impossible: z.array(z.string()),
+  /** Those that an earlier night has played. They only come round from time to time. */
+  earlier: z.array(z.string()).optional(),
   /** The run that played the last possible one, and the hunt's real time at its end. */
   completed: z.object({ run: natural, wallMs: natural }).optional(),
 });
@@ -157,6 +160,8 @@ export const huntStateSchema = z.object({
     .optional(),
   /** For each trigger of a failure: from how many runs the hunt has left it out. */
   avoided: z.record(z.string(), natural).optional(),
+  /** Only with `--bugs` or `--memory-of`. */
+  night: nightLogSchema.optional(),
 });
 
 /** The next run of the systematic search. */

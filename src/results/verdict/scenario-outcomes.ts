@@ -2,10 +2,10 @@ import type { CampaignRecord } from '../store/campaign-record.js';
 import { countRuns } from './tally.js';
 
 /**
- * What has become of a standard scenario. `waiting`: a longer hunt would play it. `ineffective`: it has had its turn in
- * vain. `impossible`: the cluster cannot have it, or the user has left it out.
+ * What has become of a standard scenario. `earlier`: it ran on an earlier night. `waiting`: a longer hunt would play it.
+ * `ineffective`: it has had its turn in vain. `impossible`: the cluster cannot have it, or the user has left it out.
  */
-export const SCENARIO_OUTCOMES = ['ran', 'waiting', 'ineffective', 'impossible'] as const;
+export const SCENARIO_OUTCOMES = ['ran', 'earlier', 'waiting', 'ineffective', 'impossible'] as const;
 
 export type ScenarioOutcome = (typeof SCENARIO_OUTCOMES)[number];
 
@@ -19,12 +19,13 @@ export function scenarioOutcomesOf({
   tally = [],
 }: CampaignRecord): { readonly name: string; readonly outcome: ScenarioOutcome }[] {
   if (!hunt?.classics) return [];
-  const { all, unplayed, impossible, ineffective = [], interrupted = [] } = hunt.classics;
+  const { all, unplayed, impossible, ineffective = [], interrupted = [], earlier = [] } = hunt.classics;
   const hadAllTurns = !all && (search?.episodes ?? countRuns(tally)) >= ALL_HAD_A_TURN;
   const outcomeOf = (name: string): ScenarioOutcome => {
     if (!unplayed.includes(name)) return 'ran';
     if (impossible.includes(name)) return 'impossible';
-    return ineffective.includes(name) || (hadAllTurns && !interrupted.includes(name)) ? 'ineffective' : 'waiting';
+    if (ineffective.includes(name) || (hadAllTurns && !interrupted.includes(name))) return 'ineffective';
+    return earlier.includes(name) ? 'earlier' : 'waiting';
   };
   return (all ?? unplayed).map((name) => ({ name, outcome: outcomeOf(name) }));
 }

@@ -7,6 +7,7 @@ import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { HuntState, StandardScenariosState } from '../store/strategy-states.js';
 import { SCENARIO_OUTCOMES, scenarioOutcomesOf } from '../verdict/scenario-outcomes.js';
+import { describeAllNights, describeMemoryWarning } from './describe-nights.js';
 import { describeNeverTried } from './describe-sources.js';
 import { describeScenarioOutcome, describeUnplayedScenarios } from './describe-unplayed-scenarios.js';
 
@@ -35,7 +36,7 @@ export function describeHuntCoverage(record: CampaignRecord): string[] {
       : []),
     ...(scenarios ? [describeStandardScenarios(record, scenarios)] : []),
     ...[describeUnplayedScenarios(record) ?? []].flat(),
-    ...[describeNeverTried(record) ?? []].flat(),
+    ...[describeNeverTried(record) ?? [], describeMemoryWarning(record) ?? [], describeAllNights(record) ?? []].flat(),
     ...(commands && !isOwn ? describeRun(commands) : []),
   ];
 }

@@ -37,7 +37,7 @@ export function describeSource({ name, episodes, wallMs, newCoverage, finds, nev
 }
 
 /** What a longer campaign would add. Undefined if it has had every kind of fault and every scenario. */
-export function describeNeverTried({ sources, search, fileOperations = {} }: CampaignRecord): string | undefined {
+export function describeNeverTried({ sources, search, hunt, fileOperations = {} }: CampaignRecord): string | undefined {
   if (!sources) return undefined;
   const { faults, bySource } = sources;
   // A resumed hunt of an older version has had faults that no source has counted.
@@ -52,7 +52,9 @@ export function describeNeverTried({ sources, search, fileOperations = {} }: Cam
     ),
   ];
   const sentences = [
-    ...(untried.length > 0 ? [`Never tried: ${untried.join(', and ')}.`] : []),
+    ...(untried.length > 0
+      ? [`${hunt?.night?.memory ? 'Not tried in this hunt' : 'Never tried'}: ${untried.join(', and ')}.`]
+      : []),
     ...(kinds.length > 0 ? [`No fault of these kinds took effect: ${kinds.join(', ')}.`] : []),
   ];
   return sentences.join(' ') || undefined;

@@ -39,6 +39,8 @@ export function describeScenarioOutcome(outcome: ScenarioOutcome, { search, shar
   switch (outcome) {
     case 'ran':
       return 'ran';
+    case 'earlier':
+      return 'ran on an earlier night';
     case 'waiting':
       return (shard?.of ?? 1) > 1 ? 'left to other shards, or the hunt ended first' : 'the hunt ended first';
     case 'ineffective':

@@ -7,6 +7,7 @@ import { withoutSpareSteps } from '../../drawing/draw-steps.js';
 import type { ClusterShape } from '../../drawing/scenario-table.js';
 import { variantsOf } from '../../drawing/scenario-table.js';
 import type { TallyNames } from '../source.js';
+import type { Remembered } from './remembered.js';
 
 /** The name under which the runs with episodes of several sources are counted. */
 export const MIXED_RUNS = 'mixed runs';
@@ -48,9 +49,10 @@ export interface SourceContext extends ClusterShape {
   readonly random: Random;
   /** The earlier runs that reached something new. */
   readonly leads: HuntState['leads'];
+  readonly remembered: Remembered;
   /** How many episodes cost as much as a start of the cluster. Undefined: not measured yet. */
   readonly startCost?: number | undefined;
-  /** How many episodes have had this name or part. */
+  /** How many episodes have had this name or part, on all nights. */
   tried(name: string): number;
 }
 

@@ -1,10 +1,14 @@
+import { sumByName } from '../../../core/kernel/sum-by-name.js';
 import { isFileOperation } from '../../../core/ports/file-operations.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { triedFilesOf } from '../../../results/store/file-operations.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type EpisodeSources, sumOfSources } from '../../../results/store/sources.js';
+import { pointOfHash } from '../../unusual/points.js';
 import type { HuntContext, Origin, TurnRuns } from '../source.js';
 import type { Opening } from './opening-steps.js';
+import type { Remembered } from './remembered.js';
+import { leftToOtherShards } from './shard-division.js';
 import { surveyOfSources } from './survey.js';
 import { type NovelEpisode, tallyPlanned, tallyRun } from './tally.js';
 
@@ -36,12 +40,16 @@ export class EpisodeMemory {
   /** The later runs by their number. */
   private readonly recent = new Map<number, RecentRun>();
   private isSurveyed = false;
+  /** What counts as tried beside this hunt's own episodes: the work of earlier nights, and of other shards. */
+  private elsewhere: EpisodeSources;
 
   constructor(
     private readonly hunt: HuntContext,
     private readonly record: CampaignRecord,
     readonly opening: Opening,
+    private readonly remembered: Remembered,
   ) {
+    this.elsewhere = remembered.tally();
     // A program that has changed since the last run may have got its symbols.
     if (hunt.state.changedAfter === hunt.state.lastRun) delete record.sources?.showsFunctions;
     this.settled = learnedFrom(record);
@@ -58,7 +66,7 @@ export class EpisodeMemory {
     return number > measuring ? Math.max(measuring, number - lag) : 0;
   }
 
-  /** The tally by which this run is planned. Runs that may be in progress count with the usual work of their sources. */
+  /** The tally by which this run is planned, with that of earlier nights. Runs that may be in progress count with the usual work of their sources. */
   async before(number: number): Promise<EpisodeSources> {
     const { recent, record } = this;
     const { drawer } = this.hunt;
@@ -69,24 +77,27 @@ export class EpisodeMemory {
       this.settled = after ?? this.settled;
       recent.delete(earlier);
     }
-    const before = tallyPlanned(
-      this.settled.sources,
-      [...recent.values()].flatMap(({ origins = [] }) => origins),
-    );
-    recent.set(number, { before });
     drawer.target.showsFunctions = this.settled.sources.showsFunctions ?? true;
     if (number > this.opening.measuring && !this.isSurveyed) {
       const survey = await surveyOfSources(drawer);
       record.sources = sumOfSources([record.sources, ...survey]);
+      const tried = leftToOtherShards(sumOfSources(survey), record.shard, this.remembered);
+      this.elsewhere = sumOfSources([this.elsewhere, { tried }]);
       this.isSurveyed = true;
     }
+    const before = tallyPlanned(
+      sumOfSources([{ ...this.settled.sources, reached: [] }, this.elsewhere]),
+      [...recent.values()].flatMap(({ origins = [] }) => origins),
+    );
+    recent.set(number, { before });
     return before;
   }
 
   /** Tells a run that crashes at file operations which of them have been tried. */
   withTriedFiles(run: RunOptions): RunOptions {
     const crashesAtFiles = run.nemeses.some(({ options }) => isFileOperation(String(options.at)));
-    return crashesAtFiles ? { ...run, triedFiles: triedFilesOf(this.settled.files) } : run;
+    if (!crashesAtFiles) return run;
+    return { ...run, triedFiles: sumByName([triedFilesOf(this.settled.files), this.remembered.triedFiles()]) };
   }
 
   expect(number: number, origins: readonly Origin[]): void {
@@ -103,7 +114,12 @@ export class EpisodeMemory {
     const planned = this.recent.get(number);
     const { origins = [], followedAs } = planned ?? {};
     if (!planned) return [];
-    const { sources, novel } = tallyRun(record.sources, run, (episode) => origins[episode - 1] as Origin);
+    const { sources, novel } = tallyRun(
+      record.sources,
+      run,
+      (episode) => origins[episode - 1] as Origin,
+      (point) => this.remembered.hasReached(pointOfHash(point)),
+    );
     record.sources = later.reduce((sum, each) => tallyRun(sum, each, () => followedAs as Origin).sources, sources);
     planned.after = learnedFrom(record);
     return novel;

@@ -1,6 +1,7 @@
 import type { Steps } from '../../../core/contracts/scenario-steps.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { Random } from '../../../core/kernel/random.js';
+import type { Shard } from '../../../results/store/campaign-record.js';
 import { episodeNumbers, type RunOptions } from '../../../results/store/run-record.js';
 import type { EpisodeSources } from '../../../results/store/sources.js';
 import { drawAuditCrash } from '../../drawing/audits.js';
@@ -33,9 +34,9 @@ const OTHER_WORKLOAD = [false, true, false, false, true];
 /** The chance that a due source may take a whole run. Without this limit, one that is far behind would take many in a row. */
 const WHOLE_RUN_CHANCE = 0.6;
 
-interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
-  /** Shards begin with different workloads and sizes. */
-  readonly shard: number;
+interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads' | 'remembered'> {
+  /** Shards begin with different workloads and sizes, and share each head start. */
+  readonly shard: Shard;
   /** Leaves out what would repeat a failure. */
   readonly avoiding: (run: RunOptions) => Promise<RunOptions>;
 }
@@ -65,7 +66,8 @@ export class MixedRun {
     const plain = target.plain(0);
     const main = target.workloadOf(plain);
     const sizes = target.sizes();
-    const turn = given.shard + (sources.tried[MIXED_RUNS] ?? 0);
+    const offset = given.shard.index - 1;
+    const turn = offset + Math.round(sources.tried[MIXED_RUNS] ?? 0);
     const own = usersWorkloadsOf(target);
     // Of equally tried workloads, the user's come first. Those with keys follow, because their sparse load is cheaper.
     const rankOf = (each: Workload): number =>
@@ -77,7 +79,7 @@ export class MixedRun {
     // A scenario may have asked for another size than the one that was due.
     const shareUsed = (size: number): number =>
       (sources.tried[`${size} nodes`] ?? 0) / sizes.filter((each) => each === size).length;
-    const inTurn = [...sizes.slice(given.shard % sizes.length), ...sizes];
+    const inTurn = [...sizes.slice(offset % sizes.length), ...sizes];
     const [nodes = plain.nodes] = inTurn.sort((left, right) => shareUsed(left) - shareUsed(right));
     this.outline = { nodes, workload };
     this.random = new Random(given.seed).fork('sources');
@@ -103,7 +105,8 @@ export class MixedRun {
     const { sources, given, random } = this;
     const used = ({ name, share, headStart = 0, atOnce = 0 }: EpisodeSource): number => {
       const { work = 0, episodes = 0 } = sources.bySource[name] ?? {};
-      return episodes < atOnce ? -Number.MAX_VALUE : (work + meanEpisodeWork(sources) * (0.5 - headStart)) / share;
+      if (episodes - given.remembered.episodesOf(name) < atOnce) return -Number.MAX_VALUE;
+      return (work + meanEpisodeWork(sources) * (0.5 - headStart / given.shard.of)) / share;
     };
     return random.shuffle(sourcesFor(given.drawer.target)).sort((left, right) => used(left) - used(right));
   }

@@ -10,7 +10,7 @@ import { faultsInStates, manyFaults } from './combinations.js';
 import type { EpisodeSource, ProposedRun, SourceContext } from './episode-source.js';
 import { busyRunOfLargestCluster } from './largest-cluster.js';
 import { singleNodeCrashRun } from './single-node.js';
-import { variations } from './variations.js';
+import { openLeads, variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
 
 const OWN_NEMESES = 'your-nemeses';
@@ -40,6 +40,7 @@ export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   { name: OTHER_SCENARIOS,      share: 0.5 },
   // Only some hunts have these.
   { name: 'rare-assertions',    share: 8,   runs: rareAssertions },
+  { name: 'open-leads',         share: 1,   generate: openLeads, atOnce: 1 },
   { name: 'bare-quorums',       share: 12 },
   { name: 'twins',              share: 25 },
   { name: OWN_NEMESES,          share: 3,   headStart: 4 },

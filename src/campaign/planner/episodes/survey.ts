@@ -4,13 +4,22 @@ import { findPlugin } from '../../../run/catalogue/catalogue.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { singleFaults } from './combinations.js';
 import { proposalsOf } from './episode-source.js';
+import { Remembered } from './remembered.js';
 import { sourcesFor } from './shares.js';
 
 /** What the sources have for this cluster, so that the report can say what was never tried. */
 export async function surveyOfSources(drawer: RunDrawer): Promise<EpisodeSourcesDelta[]> {
   const { target } = drawer;
   const cluster = await drawer.clusterOf(target.plain(0));
-  const context = { ...cluster, drawer, seed: 0, random: new Random(0), leads: [], tried: () => 0 };
+  const context = {
+    ...cluster,
+    drawer,
+    seed: 0,
+    random: new Random(0),
+    leads: [],
+    remembered: new Remembered(),
+    tried: () => 0,
+  };
   const parts: EpisodeSourcesDelta[] = [];
   for (const source of sourcesFor(target)) {
     const scenarios: string[] = [];

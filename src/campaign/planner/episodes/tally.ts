@@ -13,11 +13,16 @@ export interface NovelEpisode {
 /** Beyond this many, a program's log lines must be random, and guide nothing. */
 const MOST_REACHED = 50_000;
 
-/** Adds a finished run to the tally, as one episode if it has none. Also returns the episodes that reached new coverage. */
+/**
+ * Adds a finished run to the tally, as one episode if it has none. Also returns the episodes that reached new coverage.
+ *
+ * @param isOld whether an earlier night has reached a point
+ */
 export function tallyRun(
   before: EpisodeSources | undefined,
   { options, yields, counts, stoppedBy, verdict, showsFunctions }: RunSummary,
   originOf: (episode: number) => Origin,
+  isOld: (point: number) => boolean = () => false,
 ): { sources: EpisodeSources; novel: NovelEpisode[] } {
   const reached = new Set(before?.reached);
   const found = Object.values(before?.bySource ?? {}).flatMap(({ finds }) => finds);
@@ -40,7 +45,8 @@ export function tallyRun(
       reached: points,
     };
     // A variation of a failing episode would find the same failure again.
-    return { part, novel: points.length > 0 && failures.length === 0 ? [{ episode, points: points.length }] : [] };
+    const unseen = points.filter((point) => !isOld(point)).length;
+    return { part, novel: unseen > 0 && failures.length === 0 ? [{ episode, points: unseen }] : [] };
   });
   const whole: EpisodeSourcesDelta = {
     faults: Object.fromEntries(Object.entries(counts.faults).map(([kind, { confirmed }]) => [kind, confirmed])),

@@ -1,8 +1,6 @@
-import type { Range, ScenarioStep } from '../../../core/contracts/scenario-steps.js';
-import { episodeOf, type RunOptions } from '../../../results/store/run-record.js';
-import { optionMsOf } from '../../drawing/option-space.js';
 import { singleFaults } from './combinations.js';
 import type { ProposedEpisode, SourceContext } from './episode-source.js';
+import { episodeIn, stepsOf } from './remembered.js';
 
 /** How many of the episodes with new coverage are varied at a time. */
 const BEST = 6;
@@ -10,44 +8,38 @@ const BEST = 6;
 /** A variation of a variation must not grow for ever. */
 const MOST_NEMESES = 6;
 
-/** Enough for any scenario. Larger clusters are too costly to ask for. */
-const MOST_NODES = 5;
+/** An episode of an earlier night counts as one of tonight's run with this number. */
+const REMEMBERED_AS_RUN = 10;
 
-/** Episodes that reached something new, with other times and one more fault. */
-export async function variations({ leads, possible, random, tried }: SourceContext): Promise<ProposedEpisode[]> {
+/** Episodes that reached something new, tonight or earlier, with other times and one more fault. */
+export async function variations(context: SourceContext): Promise<ProposedEpisode[]> {
+  const { leads, remembered, possible, random, tried } = context;
   const faults = await singleFaults(possible);
-  const all = leads.flatMap(({ run, options, novel = [] }) =>
-    novel.map(({ episode, points }) => {
-      const part = `episode ${episode} of run ${run}`;
-      // What a hunt reaches late is rare.
-      return { part, options, episode, score: (Math.sqrt(run) * Math.log2(1 + points)) / (1 + tried(part)) };
-    }),
-  );
+  const all = [
+    ...leads.flatMap(({ run, options, novel = [] }) =>
+      novel.map(({ episode, points }) => ({ ...episodeIn(options, episode), run, rarity: points })),
+    ),
+    ...remembered.episodes().flatMap((each) => (each.lead ? [] : { ...each, run: REMEMBERED_AS_RUN })),
+  ];
+  // What a hunt reaches late is rare.
+  const scoreOf = ({ id, run, rarity }: (typeof all)[number]): number =>
+    (Math.sqrt(run) * Math.log2(1 + rarity)) / (1 + tried(id));
   return all
-    .sort((left, right) => right.score - left.score)
+    .sort((left, right) => scoreOf(right) - scoreOf(left))
     .slice(0, BEST)
-    .map(({ part, options: { nemeses, nodes }, episode }) => {
-      const own = nemeses
-        .filter((each) => episodeOf(each) === episode && 'duration' in each.options)
-        .map((each) => ({ ...loosened(each), nodes: Math.min(nodes, MOST_NODES) }));
+    .map((episode) => {
+      const own = stepsOf(episode);
       return {
-        parts: [part],
+        parts: [episode.id],
         schedule: [...own, ...random.shuffle(faults).slice(0, own.length < MOST_NEMESES ? 1 : 0)],
       };
     });
 }
 
-function loosened({
-  name,
-  options: { episode: _, duration, interval, ...rest },
-}: RunOptions['nemeses'][number]): ScenarioStep {
-  const options = Object.fromEntries(Object.entries(rest).map(([option, value]) => [option, String(value)]));
-  // Short logs keep any snapshot that the episode had.
-  const wishes = { outrunsLog: true, ...(name === 'byzantine' && { hasTraitors: true as const }) } as const;
-  return { name, options, ...wishes, lastsMs: around(duration), pausesMs: around(interval), isUnscaled: true };
-}
-
-function around(time: unknown): Range {
-  const ms = optionMsOf(time) || 1;
-  return [ms / 2, 2 * ms];
+/** The episodes whose warnings an earlier night had no time to follow. If one warns again, it is followed tonight. */
+export async function openLeads({ remembered, tried }: SourceContext): Promise<ProposedEpisode[]> {
+  return remembered
+    .episodes()
+    .filter(({ id, lead }) => lead && !tried(lead) && !tried(id))
+    .map((episode) => ({ parts: [episode.id], schedule: stepsOf(episode) }));
 }

@@ -34,7 +34,7 @@ export function continuations(search: Search): Source {
 }
 
 /** The names under which the tally counts a continuation of this warning. */
-function namesOf({ kind, sign }: RunWithWarning): string[] {
+export function namesOf({ kind, sign }: RunWithWarning): string[] {
   return sign === undefined ? [kind] : [kind, `${kind}: ${sign}`];
 }
 

@@ -6,13 +6,13 @@ import type { Search } from '../search.js';
 import type { Plan, Source, Turn } from '../source.js';
 
 /** The runs of a server after its opening. The sources in `episodes/shares.ts` share their episodes. */
-export function sharedEpisodes({ drawer, state, record, avoidance, episodes }: Search): Source | undefined {
+export function sharedEpisodes({ drawer, state, record, remembered, avoidance, episodes }: Search): Source | undefined {
   if (!episodes) return undefined;
 
   const plan = async ({ number, seed }: Turn): Promise<Plan> => {
     const sources = await episodes.before(number);
     const leads = state.leads.filter(({ run }) => run <= episodes.lastTeacherOf(number));
-    const given = { drawer, seed, leads, shard: (record.shard?.index ?? 1) - 1 };
+    const given = { drawer, seed, leads, remembered, shard: record.shard ?? { index: 1, of: 1 } };
     // The user's nemeses may leave only the faults that repeat a failure, or none at all.
     for (const avoiding of [(run: RunOptions) => avoidance.of(number, seed, run), async (run: RunOptions) => run]) {
       const mixed = await new MixedRun({ ...given, avoiding }, sources).plan();

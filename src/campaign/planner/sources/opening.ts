@@ -1,17 +1,19 @@
 import { episodeNumbers, episodeOf, type RunOptions } from '../../../results/store/run-record.js';
-import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
+import { type EpisodeSources, STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import {
   CUT_OFF_LEADER,
   KILL_OF_ALL,
   PAUSED_LEADER,
   POWER_LOSS_OF_ALL,
+  type StandardScenario,
   TWINNED_LEADER,
 } from '../../../scenarios/standard.js';
 import type { RunWithEpisodes } from '../../drawing/draw-episodes.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
 import { withFewRounds } from '../../drawing/draw-steps.js';
 import { planOf } from '../episodes/mixed-run.js';
 import type { Search } from '../search.js';
-import type { Source, Turn } from '../source.js';
+import type { Plan, Source, Turn } from '../source.js';
 import { firstRun } from './first-run.js';
 import { twinRun } from './twin-runs.js';
 
@@ -20,44 +22,76 @@ export const IN_FIRST_RUN = [CUT_OFF_LEADER, POWER_LOSS_OF_ALL, KILL_OF_ALL, PAU
 
 const NEED_NO_PACE = [TWINNED_LEADER.name, ...IN_FIRST_RUN];
 
+/** Once a night has played them, the standard scenarios get one part in this many of the runs, or of the work. */
+export const STANDARD_EVERY = 7;
+
 /** A run, and the standard scenarios whose only turn it is. It may lack some of them, if the system refuses their faults. */
 interface OpeningRun extends RunWithEpisodes {
   readonly due: readonly string[];
 }
 
 /** The first runs of a server, which play each standard scenario once and briefly. A later run plays those that they left out. */
-export function openingRuns({ drawer, standard, avoidance, episodes }: Search): Source | undefined {
+export function openingRuns(search: Search): Source | undefined {
+  const { drawer, standard, episodes } = search;
   if (!episodes) return undefined;
   const { steps, measuring } = episodes.opening;
 
-  async function draw({ number, seed }: Turn, startCost: number | undefined): Promise<OpeningRun | undefined> {
+  async function draw({ number, seed }: Turn, before: EpisodeSources): Promise<OpeningRun | undefined> {
     const possible = await drawer.possible();
     const step = steps[number - 1];
     const all = await standard.possible();
-    if (step === 'first') return { ...(await firstRun(possible, seed)), due: IN_FIRST_RUN };
-    if (typeof step === 'number')
+    const unplayed = (await standard.opening()).map(({ name }) => name);
+    if (step === 'first') {
+      const onlyMeasures =
+        standard.ranEarlier(CUT_OFF_LEADER.name) && !IN_FIRST_RUN.some((name) => unplayed.includes(name));
+      if (onlyMeasures && !areStandardDue(before)) return { ...(await firstRun(possible, undefined)), due: [] };
+      return { ...(await firstRun(possible, seed)), due: IN_FIRST_RUN };
+    }
+    if (typeof step === 'number' && (step === 0 || !standard.ranEarlier(TWINNED_LEADER.name)))
       return { ...(await twinRun(possible, step, seed)), due: step === 0 ? [TWINNED_LEADER.name] : [] };
     const postponed = standard.takePostponed();
-    const due = all
-      .filter(({ name }) => postponed.includes(name) || (step === 'scenarios' && !NEED_NO_PACE.includes(name)))
-      .map((scenario) => ({ ...scenario, variants: scenario.variants.map(withFewRounds) }));
-    if (due.length === 0) return undefined;
-    return { ...(await drawer.drawScenarios(due, seed, startCost)), due: due.map(({ name }) => name) };
+    const opened = step === 'scenarios' ? unplayed.filter((name) => !NEED_NO_PACE.includes(name)) : [];
+    const due = [...new Set([...opened, ...postponed])].flatMap((name) => all.filter((each) => each.name === name));
+    return due.length > 0 ? await standardEpisodes(drawer, due, seed, before) : undefined;
   }
 
   return {
     async next(turn) {
-      const { number, seed } = turn;
-      const drawn = await draw(turn, (await episodes.before(number)).startCost);
-      if (!drawn) return undefined;
-      const measures = number === measuring;
-      const run = measures ? drawn.run : await avoidance.ofWholeRun(number, seed, drawn.run);
-      const whole = wholeScenariosIn(run, drawn);
-      standard.expect(number, whole);
-      standard.giveUp(drawn.due.filter((name) => !whole.includes(name)));
-      return { ...planOf(STANDARD_EPISODE_SOURCE, drawn.run), options: episodes.withTriedFiles(run), measures };
+      const drawn = await draw(turn, await episodes.before(turn.number));
+      return drawn && (await standardPlan(search, drawn, turn, turn.number === measuring));
     },
   };
+}
+
+/** A run with one short episode for each of these scenarios. */
+export async function standardEpisodes(
+  drawer: RunDrawer,
+  due: readonly StandardScenario[],
+  seed: number,
+  { startCost }: EpisodeSources,
+): Promise<OpeningRun> {
+  const short = due.map((scenario) => ({ ...scenario, variants: scenario.variants.map(withFewRounds) }));
+  return { ...(await drawer.drawScenarios(short, seed, startCost)), due: due.map(({ name }) => name) };
+}
+
+/** Plans the run, and notes which standard scenarios it plays. */
+export async function standardPlan(
+  { standard, avoidance, episodes }: Search,
+  drawn: OpeningRun,
+  { number, seed }: Turn,
+  measures = false,
+): Promise<Plan> {
+  const run = measures ? drawn.run : await avoidance.ofWholeRun(number, seed, drawn.run);
+  const whole = wholeScenariosIn(run, drawn);
+  standard.expect(number, whole);
+  standard.giveUp(drawn.due.filter((name) => !whole.includes(name)));
+  return { ...planOf(STANDARD_EPISODE_SOURCE, drawn.run), options: episodes?.withTriedFiles(run) ?? run, measures };
+}
+
+/** Whether the standard scenarios have had less than their share of all nights' work. */
+export function areStandardDue({ bySource }: EpisodeSources): boolean {
+  const total = Object.values(bySource).reduce((sum, { work }) => sum + work, 0);
+  return (bySource[STANDARD_EPISODE_SOURCE]?.work ?? 0) <= total / STANDARD_EVERY;
 }
 
 /** The scenario of each episode that is left after avoiding a failure. Undefined for one that has lost a step. */

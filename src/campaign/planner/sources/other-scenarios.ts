@@ -8,21 +8,26 @@ import type { Search } from '../search.js';
 import type { Plan, Source } from '../source.js';
 
 /** One run in this many. It has no factor in common with the number of lanes, so that each lane gets its share. */
-const EVERY = 13;
+export const OTHER_SCENARIOS_EVERY = 13;
 
 /** Gives a turn to each scenario that the cluster can have, but that its random runs do not draw. */
-export function otherScenarios({ drawer, options, avoidance, episodes }: Search): Source | undefined {
+export function otherScenarios({ drawer, options, remembered, avoidance, episodes }: Search): Source | undefined {
   const { target } = drawer;
   const { givenOptions, catalogue } = target;
   if (episodes || hasTestCommands(givenOptions, catalogue) || isLeftOut(OTHER_SCENARIOS, target)) return undefined;
   let listed: Promise<Scenario[]> | undefined;
   return {
     async next({ number, seed }) {
-      if (number % EVERY !== 0) return undefined;
-      // Short hunts with different seeds play different ones.
-      listed ??= undrawnScenarios(drawer).then((all) => new Random(options.seed).fork('other scenarios').shuffle(all));
+      if (number % OTHER_SCENARIOS_EVERY !== 0) return undefined;
+      // Short hunts with different seeds play different ones, and nights the least tried.
+      listed ??= undrawnScenarios(drawer).then((all) =>
+        new Random(options.seed)
+          .fork('other scenarios')
+          .shuffle(all)
+          .sort((left, right) => remembered.tried(left.name) - remembered.tried(right.name)),
+      );
       const all = await listed;
-      const due = all[(number / EVERY - 1) % all.length];
+      const due = all[(number / OTHER_SCENARIOS_EVERY - 1) % all.length];
       const plan = due && (await planWith(due, drawer, seed));
       if (!plan || avoidance.mayRepeat(number, plan.options)) return undefined;
       return (await avoidance.of(number, seed, plan.options)) === plan.options ? plan : undefined;

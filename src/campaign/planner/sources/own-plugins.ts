@@ -27,7 +27,7 @@ export function ownPlugins({ drawer, record, overlap, standard, avoidance, episo
     async next({ number, seed }) {
       // The sources of episodes and of test commands give these turns themselves.
       if (episodes || hasTestCommands(target.givenOptions, target.catalogue)) return undefined;
-      const index = overlap.ahead === Infinity ? runsAfterScenarios++ : number - 1 - (await standard.possible()).length;
+      const index = overlap.ahead === Infinity ? runsAfterScenarios++ : number - 1 - (await standard.opening()).length;
       const plan = await ownPluginRun(drawer, index, seed);
       return plan && { ...plan, options: await avoidance.of(number, seed, plan.options) };
     },

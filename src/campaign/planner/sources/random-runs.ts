@@ -1,3 +1,4 @@
+import type { Scenario } from '../../../core/contracts/scenario.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import { Random } from '../../../core/kernel/random.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
@@ -23,6 +24,9 @@ const AVOIDED = 0.85;
 /** If nearly every run repeats a failure, drawing again cannot avoid it. */
 const MOST_REDRAWS = 4;
 
+/** A scenario that no earlier night has tried gets this many times its weight. */
+const UNTRIED_FACTOR = 4;
+
 /** Weights are judged by this many of the latest runs with new coverage. */
 const RECENT_LEADS = 24;
 
@@ -35,9 +39,13 @@ class RandomRuns implements Source {
   /** The coverage points that each lane has reached. */
   private readonly lanes: Set<string>[];
   private readonly hasClients: boolean;
+  private readonly table: readonly Scenario[];
 
   constructor(private readonly search: Search) {
-    const { overlap, state, drawer } = search;
+    const { overlap, state, drawer, remembered } = search;
+    this.table = drawer.table.map((each) =>
+      remembered.isEmpty || remembered.tried(each.name) > 0 ? each : { ...each, weight: UNTRIED_FACTOR * each.weight },
+    );
     this.hasClients = !hasTestCommands(drawer.target.givenOptions, drawer.target.catalogue);
     this.lanes = Array.from({ length: overlap.lanes }, () => new Set());
     for (const { run, reached = [] } of state.leads)
@@ -94,7 +102,7 @@ class RandomRuns implements Source {
     if (leads.length === 0 || !random.chance(overlap.varied)) {
       if (!this.hasClients) return mixedCommandRun(drawer, random, seed);
       const successes = leads.flatMap(({ families }) => (families ? [families] : []));
-      return drawer.firstPossible(seed, { table: reweighted(drawer.table, successes.slice(-RECENT_LEADS)), first });
+      return drawer.firstPossible(seed, { table: reweighted(this.table, successes.slice(-RECENT_LEADS)), first });
     }
     const lead = random.pick(leads);
     if (!this.hasClients) return { run: { ...lead.options, seed } };

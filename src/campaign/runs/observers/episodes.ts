@@ -26,6 +26,8 @@ export interface EpisodeYield extends EpisodeCost {
   readonly reached: readonly number[];
   /** The names of the failures that first showed in it. */
   readonly failures: readonly string[];
+  /** When it ended, from the start of the first. Undefined if the run ended first. */
+  readonly endUs?: Micros | undefined;
   /** Whether it lacks a fault that was to begin at a file operation, a function or a cue. Default: false. */
   readonly missedTrigger?: boolean;
 }
@@ -83,6 +85,7 @@ export class EpisodesObserver {
       episodes: Array.from({ length }, (_, index) => ({
         work: costOf(index, 'work'),
         wallMs: costOf(index, 'wallMs'),
+        endUs: ends[index] && ends[index].timeUs - ready.timeUs,
         reached: reachedIn(index),
         failures: failures.filter((failure) => indexOf(failure) === index).map(nameOf),
         missedTrigger: this.missedTrigger(record.options, index),

@@ -11,8 +11,15 @@ import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from 
 /** `results/<id>/hunt.json`, which `assay hunt --json` prints too. */
 export const huntFileSchema = searchFileSchema.extend({
   ...searchSchema.pick({ operations: true, faults: true, workload: true, warnings: true }).shape,
-  ...huntStateSchema.omit({ lastRun: true, ends: true, suspects: true, measured: true, culprits: true, avoided: true })
-    .shape,
+  ...huntStateSchema.omit({
+    lastRun: true,
+    ends: true,
+    suspects: true,
+    measured: true,
+    culprits: true,
+    avoided: true,
+    night: true,
+  }).shape,
   /** Absent if the backend is the simulator. */
   backend: z.string().optional(),
   failures: z.array(foundFailureSchema),

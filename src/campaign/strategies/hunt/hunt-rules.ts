@@ -6,6 +6,7 @@ import { sumByName } from '../../../core/kernel/sum-by-name.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
+import { joinNightLogs } from '../../../results/store/night-log.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
@@ -64,6 +65,7 @@ export const HUNT_RULES: CampaignRules = {
     const closed = commands.reduce((sum, each) => sum + each.closed, 0);
     const timing = states.find((state) => state.timing)?.timing;
     const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
+    const night = joinNightLogs(states.flatMap((state) => state.night ?? []));
     const reach = mergeCoverage(shards.map((shard) => shard.reach));
     return {
       ...(reach && { reach }),
@@ -82,6 +84,7 @@ export const HUNT_RULES: CampaignRules = {
         leads,
         ...(culprits.length > 0 && { culprits }),
         ...(Object.keys(avoided).length > 0 && { avoided }),
+        ...(night && { night }),
       },
     };
   },

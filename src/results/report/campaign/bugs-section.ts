@@ -18,6 +18,7 @@ import { commandWords } from '../page/command-words.js';
 import { html, Markup } from '../page/markup.js';
 import { verdictBadge } from '../page/verdict-badge.js';
 import { readableTime } from '../page/verdict-banner.js';
+import { progressPart } from './progress-part.js';
 
 const SHOWN_NIGHTS = 30;
 
@@ -55,7 +56,7 @@ export function bugsSection(bugs: BugsState, heading: string, linkTo: ResultUrlO
 <p class="lede">The bugs are stored in <span class="mono">${bugs.folder}</span>.${bugs.news.length > 0 ? ` Each bug has one square per night, oldest first: ${legend}.` : ''}</p>
 ${shownBugs(bugs).map((news) => bugPart(news, { ...bugs, nights }, linkTo, opensStories))}
 ${unexplained && html`<p>${unexplained}</p>`}
-${nightsTable(nights, linkTo)}</section>`;
+${progressPart(bugs.nights)}${nightsTable(nights, linkTo)}</section>`;
 }
 
 function bugPart(news: BugUpdate, bugs: BugsState, linkTo: ResultUrlOf, opensStory: boolean): Markup {

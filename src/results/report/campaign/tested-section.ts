@@ -23,6 +23,7 @@ const OUTCOMES: Readonly<Record<GridEntry['outcome'], Record<'sign' | 'tone' | '
 
 const SCENARIO_SIGNS: Readonly<Record<ScenarioOutcome, CheckLabel>> = {
   ran: 'valid',
+  earlier: 'not-judged',
   waiting: 'warning',
   ineffective: 'not-judged',
   impossible: 'not-judged',
@@ -119,7 +120,7 @@ function scenariosPart(campaign: CampaignRecord): Markup | undefined {
   const groups = [...new Set(['waiting' as const, ...SCENARIO_OUTCOMES])].flatMap((outcome) => {
     const own = byOutcome.get(outcome);
     if (!own) return [];
-    const heading = outcome === 'ran' ? 'ran' : `never ran: ${describeScenarioOutcome(outcome, campaign)}`;
+    const heading = `${outcome === 'ran' || outcome === 'earlier' ? '' : 'never ran: '}${describeScenarioOutcome(outcome, campaign)}`;
     const tone = outcome === 'ran' ? 'valid' : outcome === 'waiting' ? 'unknown' : 'plain';
     const sign = verdictSign(SCENARIO_SIGNS[outcome]);
     // A tick would claim that the scenario found nothing.

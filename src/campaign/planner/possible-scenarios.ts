@@ -1,0 +1,29 @@
+import type { NightLog } from '../../results/store/night-log.js';
+import { STANDARD_EPISODE_SOURCE } from '../../results/store/sources.js';
+import type { RunDrawer } from '../drawing/draw-run.js';
+import { isDrawn, isLeftOut, OTHER_SCENARIOS } from '../drawing/scenario-table.js';
+import { sourcesFor } from './episodes/shares.js';
+import type { Search } from './search.js';
+import { OTHER_SCENARIOS_EVERY } from './sources/other-scenarios.js';
+
+/** The scenarios that the cluster can have beside the standard ones, and the share of the hunt that each group gets. */
+export async function possibleScenarios({ drawer, record, episodes }: Search): Promise<NightLog['scenarios']> {
+  if (!episodes) return await ofRuns(drawer);
+  const groups = sourcesFor(drawer.target).map(({ name, share }) => ({
+    names: record.sources?.bySource[name]?.scenarios ?? [],
+    share,
+  }));
+  const listed = groups.filter(({ names }) => names.length > 0);
+  const total = listed.reduce((sum, { share }) => sum + share, 0);
+  return listed.map(({ names, share }) => ({ names, share: share / total }));
+}
+
+async function ofRuns(drawer: RunDrawer): Promise<NightLog['scenarios']> {
+  const cluster = await drawer.clusterOf(drawer.target.plain(0));
+  const drawn = { names: [] as string[], share: 1 };
+  const others = { names: [] as string[], share: 1 / OTHER_SCENARIOS_EVERY };
+  for (const each of drawer.table)
+    if (each.source !== STANDARD_EPISODE_SOURCE && (await drawer.canPlay(each)))
+      (isDrawn(each, cluster) ? drawn : others).names.push(each.name);
+  return isLeftOut(OTHER_SCENARIOS, drawer.target) ? [drawn] : [drawn, others];
+}

@@ -1,0 +1,25 @@
+import { isLeftOut } from '../../drawing/scenario-table.js';
+import { stepsOf } from '../episodes/remembered.js';
+import type { Search } from '../search.js';
+import type { Source } from '../source.js';
+
+const VARIATIONS = 'variations';
+
+/** One run in this many. It has no factor in common with the number of lanes, so that each lane gets its share. */
+const EVERY = 11;
+
+/** Where runs have no episodes: plays the faults with which earlier nights reached something rare, with other times. */
+export function rememberedRuns({ drawer, remembered, avoidance, episodes }: Search): Source | undefined {
+  if (episodes || isLeftOut(VARIATIONS, drawer.target)) return undefined;
+  const scoreOf = ({ id, rarity }: { id: string; rarity: number }) =>
+    Math.log2(1 + rarity) / (1 + remembered.tried(id));
+  const all = remembered.episodes().sort((left, right) => scoreOf(right) - scoreOf(left));
+  return {
+    async next({ number, seed }) {
+      const due = number % EVERY === 0 ? all[number / EVERY - 1] : undefined;
+      if (!due) return undefined;
+      const options = await avoidance.of(number, seed, await drawer.drawWith(stepsOf(due), seed));
+      return { options, origins: [{ source: VARIATIONS, parts: [due.id] }] };
+    },
+  };
+}
