@@ -23,9 +23,13 @@ export interface CampaignRequest {
   readonly limitS: number;
   readonly without?: string | undefined;
   readonly checkout: string;
+  /** For a hunt that ends by its own `--budget`, as a night does. It needs a core for itself. */
+  readonly night?: { readonly name: string; readonly flags: readonly string[] };
 }
 
 export interface MeasuredCampaign {
+  /** Its results are in the subfolder `results`. */
+  readonly folder: string;
   readonly record: CampaignRecord;
   readonly cpuS: number;
   /** The invalid runs that it stored within its limit, the earliest first. */
@@ -53,11 +57,11 @@ const SLACK = 4;
  * @throws Error if the release cannot be built, or Assay fails
  */
 export async function measureCampaign(request: CampaignRequest, results: string): Promise<MeasuredCampaign> {
-  const { mode, system, release, seed, limitS, without } = request;
+  const { mode, system, release, seed, limitS, without, night } = request;
   const limit = Number.isFinite(limitS) ? `-${limitS}s` : '';
   const folder = join(
     results,
-    `${mode}-${system}-${release}-seed-${seed}${limit}${without ? `-without-${without}` : ''}`,
+    `${mode}-${system}-${release}-seed-${seed}${limit}${without ? `-without-${without}` : ''}${night ? `-${night.name}` : ''}`,
   );
   const file = join(folder, TIMES_FILE);
   if (!existsSync(file)) {
@@ -72,7 +76,7 @@ export async function measureCampaign(request: CampaignRequest, results: string)
     run: new RunFolder(join(folder, 'reports', id)),
     cpuS: atS,
   }));
-  return { record, cpuS, reports };
+  return { folder, record, cpuS, reports };
 }
 
 /** A short run fills the caches, so that no campaign pays for a build. */
@@ -88,10 +92,13 @@ async function build({ system, release, checkout }: CampaignRequest, folder: str
 }
 
 async function perform(
-  { mode, system, release, seed, limitS, without, checkout }: CampaignRequest,
+  { mode, system, release, seed, limitS, without, checkout, night }: CampaignRequest,
   folder: string,
 ): Promise<Times> {
-  const own = mode === 'hunt' ? ['--budget', `${SLACK * limitS}s`] : ['--profile', 'quick'];
+  const own =
+    mode === 'hunt'
+      ? ['--budget', `${night ? limitS : SLACK * limitS}s`, ...(night?.flags ?? [])]
+      : ['--profile', 'quick'];
   if (without) own.push('--without', without);
   const flags = ['--release', release, '--backend', 'sim', '--seed', `${seed}`, '--jobs', '1', '--results', 'results'];
   const command = [join(checkout, 'dist/src/cli/main.js'), mode, system, ...flags, ...own];
@@ -101,7 +108,7 @@ async function perform(
   const isRunning = (): boolean => assay.exitCode === null && assay.signalCode === null;
   const times: Times = { cpuS: 0, reportedS: {} };
   const seen = new Set<string>();
-  while (isRunning() && times.cpuS < limitS) {
+  while (isRunning() && (night || times.cpuS < limitS)) {
     await delay(POLL_MS);
     // A child that has ended counts only once its parent has waited for it.
     times.cpuS = Math.max(times.cpuS, treeCpuSeconds(pid));
@@ -111,7 +118,7 @@ async function perform(
   const { all, exitCode = 255 } = await assay;
   writeFileSync(join(folder, 'output.txt'), all);
   if (!isInterrupted && exitCode > 2) throw new Error(`Assay failed. See ${join(folder, 'output.txt')}`);
-  if (!isInterrupted && mode === 'hunt')
+  if (!isInterrupted && mode === 'hunt' && !night)
     throw new Error(`The hunt ended after only ${times.cpuS.toFixed(0)} CPU s. Is the machine too busy? See ${folder}`);
   return times;
 }

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { certificateFactsOf } from '../../../../../src/campaign/certificate/describe-campaign.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
+import { episodeIn as rememberedEpisodeIn } from '../../../../../src/campaign/planner/episodes/remembered.js';
 import { EPISODE_SOURCES } from '../../../../../src/campaign/planner/episodes/shares.js';
 import { tallyRun } from '../../../../../src/campaign/planner/episodes/tally.js';
 import { coverageOfRun } from '../../../../../src/campaign/runs/campaign-coverage.js';
@@ -175,7 +176,7 @@ describe('the sources of episodes', () => {
   it('vary an episode with new coverage within seven runs, and give the same runs on any number of threads', async () => {
     const { record, runs, bySource } = await hunted({ runs: 7, jobs: 4 });
     expect(bySource.variations?.episodes).toBeGreaterThan(0);
-    expect(record.sources?.tried['episode 3 of run 2']).toBe(bySource.variations?.episodes);
+    expect(record.sources?.tried[rememberedEpisodeIn(runs[1] as RunOptions, 3).id]).toBe(bySource.variations?.episodes);
     expect(runs).toEqual(long.runs.slice(0, 7));
     expect((await hunted({ runs: 14, jobs: 8 })).runs).toEqual(long.runs.slice(0, 14));
   });
