@@ -15,7 +15,7 @@ export interface Score {
   readonly triggers: number | undefined;
 }
 
-export async function scoreOf(bug: Bug, { record, reports }: MeasuredCampaign): Promise<Score> {
+export async function scoreOf(bug: Bug, { record, reports }: Omit<MeasuredCampaign, 'folder'>): Promise<Score> {
   const triggers = triggersIn(record, bug);
   for (const { run, cpuS } of reports)
     if ((await violationsIn(run)).some(bug.isShownBy)) return { reportedS: cpuS, triggers };

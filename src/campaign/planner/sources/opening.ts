@@ -25,9 +25,14 @@ const NEED_NO_PACE = [TWINNED_LEADER.name, ...IN_FIRST_RUN];
 /** Once a night has played them, the standard scenarios get one part in this many of the runs, or of the work. */
 export const STANDARD_EVERY = 7;
 
+/** The source of a first run that only measures. Each night has one, which must not use up that share. */
+const MEASURING = 'measuring';
+
 /** A run, and the standard scenarios whose only turn it is. It may lack some of them, if the system refuses their faults. */
 interface OpeningRun extends RunWithEpisodes {
   readonly due: readonly string[];
+  /** Default: that of the standard scenarios. */
+  readonly source?: string;
 }
 
 /** The first runs of a server, which play each standard scenario once and briefly. A later run plays those that they left out. */
@@ -44,7 +49,8 @@ export function openingRuns(search: Search): Source | undefined {
     if (step === 'first') {
       const onlyMeasures =
         standard.ranEarlier(CUT_OFF_LEADER.name) && !IN_FIRST_RUN.some((name) => unplayed.includes(name));
-      if (onlyMeasures && !areStandardDue(before)) return { ...(await firstRun(possible, undefined)), due: [] };
+      if (onlyMeasures && !areStandardDue(before))
+        return { ...(await firstRun(possible, undefined)), due: [], source: MEASURING };
       return { ...(await firstRun(possible, seed)), due: IN_FIRST_RUN };
     }
     if (typeof step === 'number' && (step === 0 || !standard.ranEarlier(TWINNED_LEADER.name)))
@@ -85,7 +91,11 @@ export async function standardPlan(
   const whole = wholeScenariosIn(run, drawn);
   standard.expect(number, whole);
   standard.giveUp(drawn.due.filter((name) => !whole.includes(name)));
-  return { ...planOf(STANDARD_EPISODE_SOURCE, drawn.run), options: episodes?.withTriedFiles(run) ?? run, measures };
+  return {
+    ...planOf(drawn.source ?? STANDARD_EPISODE_SOURCE, drawn.run),
+    options: episodes?.withTriedFiles(run) ?? run,
+    measures,
+  };
 }
 
 /** Whether the standard scenarios have had less than their share of all nights' work. */

@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -7,6 +7,8 @@ import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { pathOfBug } from '../../../../src/results/store/bug-folder.js';
 import { type Bug, symptomsOf } from '../../../../src/results/store/bugs.js';
+import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';
+import { MEMORY_FILE, readMemory } from '../../../../src/results/store/hunt-memory.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
 import { type FailureId, sameFailure } from '../../../../src/results/verdict/failure.js';
 import { sized } from '../../../support/nightly.js';
@@ -22,6 +24,9 @@ interface Model {
   /** Whether a night has replayed the bugs on the present program. */
   isTested: boolean;
   notes: number;
+  /** The nights that the memory has, and whether it was damaged or lost since the last of them. */
+  remembered: number;
+  isMemoryHarmed: boolean;
 }
 
 /** The states and exit codes that the nights had. */
@@ -48,11 +53,41 @@ function withBug(name: string, act: (folder: string, bug: Bug, model: Model) => 
   );
 }
 
+function memoryTextOf({ path }: MadeUpProject): string | undefined {
+  const file = join(path, MEMORY_FILE);
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+}
+
+/** A night counts once, however it was resumed or sharded. A pull request and a broken build leave the memory alone. */
+function checkMemory(model: Model, project: MadeUpProject, record: CampaignRecord, before: string | undefined): void {
+  if (record.search) expect(record.hunt?.night?.warning !== undefined).toBe(model.isMemoryHarmed);
+  if (record.search && model.isMemoryHarmed) reached.add('fresh start');
+  if (!record.search || project.trouble === 'broken build') {
+    expect(memoryTextOf(project)).toBe(before);
+    return;
+  }
+  model.isMemoryHarmed = false;
+  expect(readMemory(project.path).memory?.nights).toBe(++model.remembered);
+}
+
+/** @param change gives undefined to delete the file */
+function harmMemory(name: string, change: (text: string) => string | undefined) {
+  const harm = async (model: Model, project: MadeUpProject) => {
+    const [file, text] = [join(project.path, MEMORY_FILE), change(memoryTextOf(project) ?? '')];
+    if (text === undefined) rmSync(file);
+    else writeFileSync(file, text);
+    Object.assign(model, { remembered: 0, isMemoryHarmed: true });
+  };
+  return step(name, harm, ({ remembered }) => remembered > 0);
+}
+
 /** Checks what must hold after any command, and returns its exit code. */
 async function checked(model: Model, project: MadeUpProject, perform: () => Promise<StoredCampaign>): Promise<number> {
   const before = await project.bugs();
+  const memory = memoryTextOf(project);
   project.shown.clear();
   const { record, error } = await perform();
+  checkMemory(model, project, record, memory);
   const exitCode = exitCodeOfCampaign(record, error);
   const accepted = [...model.accepted.values()].flat();
   if (exitCode === 0) expect([...project.shown].filter((flaw) => !accepted.includes(flaw))).toEqual([]);
@@ -103,6 +138,11 @@ const STEPS = [
       ({ isTested }) => isTested || trouble === 'lost option',
     ),
   ),
+  fc.oneof(
+    fc.constant(harmMemory('lose the memory', () => undefined)),
+    fc.nat(100).map((length) => harmMemory(`cut the memory at ${length}`, (text) => text.slice(0, length))),
+    fc.constant(harmMemory('garble the memory', (text) => text.replace(/"nights": \d+/, '"nights": -1'))),
+  ),
   withBug('accept', (folder, bug, model) => {
     writeFileSync(join(folder, 'reason.txt'), `Reason ${++model.notes}`);
     if (!bug.fixed) model.accepted.set(bug.name, symptomsOf(bug).map(flawOf));
@@ -119,15 +159,16 @@ const STEPS = [
       lost.add(name);
     }),
     fc.constant(
-      step('lose all bugs', async ({ accepted, lost }, { path }) => {
+      step('lose all bugs', async (model, { path }) => {
         rmSync(path, { recursive: true, force: true });
-        for (const names of [accepted, lost]) names.clear();
+        for (const names of [model.accepted, model.lost]) names.clear();
+        Object.assign(model, { remembered: 0, isMemoryHarmed: false });
       }),
     ),
   ),
 ];
 
-it('over any nights, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
+it('over any nights and with any memory, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
   const environment = await smallEnvironment();
   let projects = 0;
   const property = fc.asyncProperty(
@@ -138,7 +179,14 @@ it('over any nights, no unaccepted violation exits with 0, no bug that is there 
         ...environment,
         store: new ResultsStore(join(environment.store.path, `${++projects}`)),
       });
-      const model: Model = { accepted: new Map(), lost: new Set(), isTested: true, notes: 0 };
+      const model: Model = {
+        accepted: new Map(),
+        lost: new Set(),
+        isTested: true,
+        notes: 0,
+        remembered: 0,
+        isMemoryHarmed: false,
+      };
       project.flaws = flaws;
       await checked(model, project, () => project.night('whole', flaws.slice(0, 2)));
       await fc.asyncModelRun(() => ({ model, real: project }), steps);
@@ -154,6 +202,6 @@ it('over any nights, no unaccepted violation exits with 0, no bug that is there 
   );
   await fc.assert(property, { numRuns: sized(20, 600) });
   expect([...reached]).toEqual(
-    expect.arrayContaining(['new 1', 'open 0', 'open 1', 'undecided 2', 'fixed 0', 'returned 1']),
+    expect.arrayContaining(['new 1', 'open 0', 'open 1', 'undecided 2', 'fixed 0', 'returned 1', 'fresh start']),
   );
 });
