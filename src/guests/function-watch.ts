@@ -61,6 +61,7 @@ export class FunctionWatch implements FunctionTracer {
   private readonly hosted = new Set<string>();
   private readonly waits = new Set<Wait>();
   private readonly observers: Observer[] = [];
+  private once: { readonly places: Set<string>; readonly onEntry?: (place: string) => void } = { places: new Set() };
 
   constructor(
     private readonly world: World,
@@ -122,6 +123,11 @@ export class FunctionWatch implements FunctionTracer {
     this.observers.push({ given, node, onEntry, functions: [] });
   }
 
+  watchOnce(places: readonly string[], onEntry: (place: string) => void): void {
+    this.once = { places: new Set(places), onEntry };
+    this.version++;
+  }
+
   know(functions: readonly CodeFunction[]): void {
     if (this.files.has(functions)) return;
     this.files.add(functions);
@@ -142,6 +148,7 @@ export class FunctionWatch implements FunctionTracer {
 
   note(ran: readonly string[], hosted: readonly string[], node?: NodeId): void {
     for (const name of ran) {
+      if (this.once.places.delete(name)) this.once.onEntry?.(name);
       if (this.firstUs.has(name)) continue;
       this.firstUs.set(name, this.world.nowUs);
       this.firstNodes.set(name, node);
@@ -150,7 +157,8 @@ export class FunctionWatch implements FunctionTracer {
   }
 
   awaited(node: NodeId): string[] {
-    return [...this.waitsAt(node), ...this.observersAt(node)].flatMap(({ functions }) => [...functions]);
+    const awaited = [...this.waitsAt(node), ...this.observersAt(node)].flatMap(({ functions }) => [...functions]);
+    return [...awaited, ...this.once.places];
   }
 
   awaits(node: NodeId, name: string): boolean {

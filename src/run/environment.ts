@@ -67,6 +67,8 @@ interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterOutput
   readonly onlooker: DebugObserver;
   /** Functions that the cluster must see, as users type them. That changes no event. */
   readonly awaitedFunctions: readonly string[];
+  /** Receives the view into the programs of guests when the load begins. Needs `onFunctions`. */
+  readonly onProgramsLoaded: (functions: FunctionTracer) => void;
   /** Receives, at the end of a run of guests, which of their functions ran. Setting it changes no event. */
   readonly onFunctions: (functions: FunctionTracer, firstFaultUs: Micros | undefined) => void;
 }

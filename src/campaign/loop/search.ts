@@ -12,6 +12,7 @@ import {
   storedRunsOf,
   type TallyRow,
 } from '../../results/store/campaign-record.js';
+import type { Change } from '../../results/store/change.js';
 import { copyRun } from '../../results/store/copy-run.js';
 import type { NightLog } from '../../results/store/night-log.js';
 import { readCampaign } from '../../results/store/open-campaign.js';
@@ -49,6 +50,8 @@ export interface SearchOptions {
   readonly withTraitors?: number | undefined;
   /** Hunts only. If true, power failures may damage files in every way that POSIX allows. */
   readonly posixDisk?: boolean | undefined;
+  /** Hunts only: the change to aim at. */
+  readonly change?: Change | undefined;
   /** Hunts of servers only: figures that override the measured ones, and the start timeout. */
   readonly calibration?: Calibration | undefined;
   readonly startTimeoutMs?: number | undefined;
@@ -79,6 +82,7 @@ export function initialSearchRecord(
     without,
     withTraitors,
     posixDisk,
+    change,
     calibration,
     startTimeoutMs,
   }: SearchOptions & { readonly backend: string },
@@ -129,6 +133,7 @@ export function initialSearchRecord(
       ...(without && { without: [...without] }),
       ...(withTraitors && { withTraitors }),
       ...(posixDisk && { posixDisk }),
+      ...(change && { change }),
       ...(calibration && { calibration }),
       ...(startTimeoutMs && { startTimeoutMs }),
       runLimit: limits.runs,
@@ -247,6 +252,7 @@ export function earlierSearch(
     ['--without', given.without?.join(), record.search?.without?.join()],
     ['--with-traitors', given.withTraitors, record.search?.withTraitors],
     ['--posix-disk', given.posixDisk, record.search?.posixDisk],
+    ['--changed-since', JSON.stringify(given.change?.files), JSON.stringify(record.search?.change?.files)],
     ['--backend', given.backend, record.backends[0]],
     [
       '--calibration',

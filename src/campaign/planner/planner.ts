@@ -16,6 +16,7 @@ import { possibleScenarios } from './possible-scenarios.js';
 import { teaches } from './run-overlap.js';
 import type { Search } from './search.js';
 import type { HuntContext, Plan, Source, Turn, TurnRuns } from './source.js';
+import { aimedEpisodes, aimedRuns } from './sources/changed-code.js';
 import { sharedEpisodes } from './sources/episodes.js';
 import { lastingFaults } from './sources/lasting-faults.js';
 import { openingRuns } from './sources/opening.js';
@@ -31,6 +32,7 @@ import { testCommandRuns } from './sources/test-commands.js';
 const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
   repeatsAlone,
   testCommandRuns,
+  aimedEpisodes,
   openingRuns,
   standardRuns,
   ownPlugins,
@@ -38,6 +40,7 @@ const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
   lastingFaults,
   otherScenarios,
   rememberedRuns,
+  aimedRuns,
   sharedEpisodes,
   randomRuns,
   continuations,
@@ -127,6 +130,7 @@ export class Planner {
             title: `run ${turn.number}`,
             number: turn.number,
             traces: state.traces,
+            ...(options.change && { changedFiles: options.change.files }),
             ...own,
           };
           planned = { plan, request };

@@ -26,6 +26,7 @@ import { runAndCompareBuild } from '../certificate/current-build.js';
 import { SignsObserver } from '../unusual/observer.js';
 import { coverageOfRun } from './campaign-coverage.js';
 import { limitsForFullRepeat, limitsForLongerCheck } from './determinism-sampler.js';
+import { ChangedFunctionsObserver } from './observers/changed-functions.js';
 import { coverageObserver, firstTimesOf } from './observers/coverage.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
@@ -131,23 +132,28 @@ async function performOnce(
   const functions = new FunctionsObserver();
   const signs = new SignsObserver();
   const episodes = request.tellsYields ? new EpisodesObserver() : undefined;
+  const changed = request.changedFiles && new ChangedFunctionsObserver(request.changedFiles);
   const cameTrue = observes === 'situations' ? new TrueAssertionsObserver() : undefined;
   const onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs) => {
     functions.onFunctions?.(view, firstFaultUs);
     signs.onFunctions(view);
+    changed?.onFunctions(view, firstFaultUs);
   };
   const onEpisodeEnd: RunEnvironment['onEpisodeEnd'] = (timeUs, faults, systemCalls) => {
     episodes?.addBoundary(timeUs, systemCalls);
     signs.onEpisodeEnd(timeUs, faults);
     cameTrue?.onEpisodeEnd(timeUs);
+    changed?.onEpisodeEnd();
   };
   const observedIn = (record: RunRecord) => ({
     ...functions.addTo(conclude(record), record, catalogue.systems.get(options.system)),
     ...(record.assertions && cameTrue && { cameTrue: cameTrue.conclude(record) }),
+    ...changed?.conclude(record),
   });
   const once = {
     ...given,
-    ...joinListeners(listeners, cameTrue, episodes),
+    ...joinListeners(listeners, cameTrue, episodes, changed),
+    ...(changed && { onProgramsLoaded: changed.onProgramsLoaded }),
     // Tries repeat one schedule, so their coverage is not worth its cost.
     onFunctions: observes === 'runEvents' ? observer?.onFunctions : onFunctions,
     onLog: signs.onLog,

@@ -1,4 +1,5 @@
 import type { CaveatCount } from '../../results/store/caveats.js';
+import type { ChangedFile } from '../../results/store/change.js';
 import type { KnownFailure } from '../../results/store/known-failures.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { FailureId } from '../../results/verdict/failure.js';
@@ -64,6 +65,8 @@ export interface RunRequest {
   readonly endsEarly?: boolean | undefined;
   /** Whether its summary has `yields`. Default: false. */
   readonly tellsYields?: boolean | undefined;
+  /** If set, its summary says which functions of this change ran. */
+  readonly changedFiles?: readonly ChangedFile[] | undefined;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
   /** The real time for a second execution, which the check `determinism` compares with the first. Default: none. */

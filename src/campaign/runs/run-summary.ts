@@ -26,6 +26,7 @@ import { causeNameOf, verdictSentences } from '../../results/verdict/findings.js
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import { pluginArgument, replayCommand } from '../../run/record/replay-command.js';
 import type { WatchedTry } from '../changed/one-try.js';
+import type { ChangeInRun } from './observers/changed-functions.js';
 import type { RunCostAndCoverage } from './observers/episodes.js';
 import type { InjectionPoint } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
@@ -70,6 +71,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly canBeSwept?: boolean;
   readonly assertions?: readonly AssertionTally[] | undefined;
   readonly cameTrue?: readonly TrueAssertions[];
+  /** Absent if Assay saw no function of the program. */
+  readonly changed?: ChangeInRun;
   readonly yields?: RunCostAndCoverage;
   readonly signs?: Partial<SignTallies>;
   /** The first step with each kind of warning, the most telling one first. */

@@ -276,6 +276,7 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
       search?.without,
       search?.withTraitors,
       search?.posixDisk,
+      search?.change?.files,
       hunt?.traces,
       exploration?.faults,
       exploration?.position.fingerprint,

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { defaultJobs } from '../../campaign/runs/pool/default-jobs.js';
+import { readChange } from '../../campaign/strategies/hunt/change/read-change.js';
 import { hunt } from '../../campaign/strategies/hunt/hunt.js';
 import { HUNT_KIND, huntFileOf } from '../../campaign/strategies/hunt/hunt-file.js';
 import { defaultBackendOf } from '../../core/contracts/node-traits.js';
@@ -27,6 +28,10 @@ export function addHuntCommand(program: Command, session: Session): void {
       'backend',
       'where the clusters run (default: docker for an image, process for a Maelstrom node, otherwise sim)',
       BACKEND_NAMES,
+    ),
+    new Option(
+      '--changed-since <revision>',
+      'aim the hunt at the functions that have changed since this git revision, or in this file with a unified diff; --bugs is then only read',
     ),
     workloadFlag(),
     new Option(
@@ -60,7 +65,8 @@ export function addHuntCommand(program: Command, session: Session): void {
       const catalogue = await loadPlugins(session);
       const system = findPlugin('system', systemName, catalogue.systems);
       requireCampaignPlugins(catalogue);
-      const { options, limits } = chosenSearch(command, HUNT_KIND, system, catalogue);
+      const change = flags.changedSince === undefined ? undefined : await readChange(flags.changedSince, (text) => session.note(text));
+      const { options, limits } = chosenSearch(command, HUNT_KIND, system, catalogue, change);
       const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
       const repeated = repeatedNight(flags.memoryOf, flags.results);
       const width = describeWidth(traitsOf(backend, catalogue), flags.jobs ?? limits.earlier?.limits?.jobs);

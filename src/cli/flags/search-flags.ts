@@ -4,6 +4,7 @@ import type { ExploreOptions } from '../../campaign/strategies/explore/explore.j
 import { withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { Calibration } from '../../results/store/calibration.js';
+import type { Change } from '../../results/store/change.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenNemesis, ChosenWorkload } from '../../results/store/strategy-states.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
@@ -21,6 +22,7 @@ export interface SearchFlags extends CampaignFlags {
   readonly nodes?: number;
   /** Hunts only. */
   readonly backend?: string;
+  readonly changedSince?: string;
   readonly workload?: ChosenWorkload;
   readonly nemesis?: readonly ChosenNemesis[];
   readonly without?: readonly string[];
@@ -60,6 +62,7 @@ export function chosenSearch(
   kind: SearchKind,
   system: System,
   catalogue: Catalogue,
+  change?: Change,
 ): {
   options: ExploreOptions;
   limits: Pick<SearchEnvironment, 'earlier' | 'runs' | 'budgetMs' | 'shrinks'>;
@@ -80,6 +83,7 @@ export function chosenSearch(
     without: flags.without,
     withTraitors: flags.withTraitors,
     posixDisk: flags.posixDisk,
+    change,
     calibration: flags.calibration,
     startTimeoutMs: flags.startTimeout,
   };

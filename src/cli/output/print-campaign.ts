@@ -64,6 +64,7 @@ import {
 } from '../../results/words/describe-assertions.js';
 import { describeBugChanges } from '../../results/words/describe-bugs.js';
 import { caveatRows, describeRunShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
+import { changeLines } from '../../results/words/describe-change.js';
 import { confirmedFaultsOf } from '../../results/words/describe-faults-tested.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHuntCoverage } from '../../results/words/describe-hunt-coverage.js';
@@ -99,8 +100,8 @@ import {
   shrinkCommand,
 } from './run-commands.js';
 
-/** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
-const MOST = { causes: 4, failures: 6 } as const;
+/** The most causes, failures and changed functions of a kind that the terminal shows, so that everything fits on about one screen. */
+const MOST = { causes: 4, failures: 6, functions: 5 } as const;
 
 interface Style {
   /**
@@ -177,6 +178,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     describeAssertions(record.assertions),
     verbose && record.calibration && describeCalibration(record.calibration),
   ];
+  const aim = changeLines(record, verbose ? Number.POSITIVE_INFINITY : MOST.functions);
   const knownLines = listedFailures(record).map(
     (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
   );
@@ -196,6 +198,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
           changes,
           ...wrap(describeAllNights(record) ?? '', SCREEN.columns).split('\n'),
+          ...aim,
         ]),
         urgent: texts([
           !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
@@ -250,6 +253,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     ...((verbose && sourceRows(record)?.map(describeSource)) || []),
     ...(isHunt
       ? [
+          ...aim,
           ...describeHuntCoverage(record),
           ...coverage,
           (verbose ? describeTimeSpent : describeRestarts)(record.search?.spentMs),

@@ -13,7 +13,19 @@ export function isCodeSweep(at: unknown): boolean {
 
 /** Whether it leaves the choice of a function to Assay. */
 export function isChosenByAssay(at: unknown): boolean {
-  return isCodeSweep(at) || at === 'rare';
+  return isCodeSweep(at) || at === 'rare' || listedPlacesOf(at) !== undefined;
+}
+
+const ANY_OF = 'any-of:';
+
+/** The value of the option `at` that takes these places in turn. A list cannot have C++'s `operator|`. */
+export function atAnyOf(places: readonly string[]): string {
+  return ANY_OF + places.filter((place) => !place.includes('|')).join('|');
+}
+
+/** The places of `at=any-of:put|get`. Undefined for any other value. */
+export function listedPlacesOf(at: unknown): string[] | undefined {
+  return typeof at === 'string' && at.startsWith(ANY_OF) ? at.slice(ANY_OF.length).split('|') : undefined;
 }
 
 /** A function of the nodes' program or one of its locks, and what a run has seen of it. */
@@ -83,6 +95,11 @@ export interface FunctionTracer {
    * thread, and changes no event. Call it before the nodes start.
    */
   observe(given: string, node: NodeId | undefined, onEntry: (entry: ObservedEntry) => void): void;
+  /**
+   * Calls `onEntry` at the next entry into each of these places, which have their full names. It replaces the watch of an
+   * earlier call, and changes no event.
+   */
+  watchOnce(places: readonly string[], onEntry: (place: string) => void): void;
 }
 
 /** The name without the folders of its package: `raft.(*raft).becomeLeader`. */

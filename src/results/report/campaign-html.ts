@@ -16,6 +16,7 @@ import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { bugsSection } from './campaign/bugs-section.js';
 import { caveatsSection } from './campaign/caveats-section.js';
+import { changeSection } from './campaign/change-section.js';
 import { failuresSection } from './campaign/failures-section.js';
 import { foldedCommand } from './campaign/folded-command.js';
 import { functionsSection } from './campaign/functions-section.js';
@@ -45,7 +46,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     body: html`${campaignBanner(campaign)}
 <main class="column">${propertiesSection(properties, { foldsUnbroken: verdictForCi(campaign) === 'invalid' })}
 ${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
-${causesSection(campaign)}
+${causesSection(campaign)}${changeSection(campaign)}
 ${testedSection(campaign)}
 ${knownFailuresSection(campaign)}
 ${episodeSourcesSection(sourceRows(campaign))}

@@ -19,6 +19,7 @@ import {
   staysFixed,
   testedLittle,
 } from '../words/describe-bugs.js';
+import { changeLines } from '../words/describe-change.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../words/describe-faults-tested.js';
 import { describeAllNights, describeMemoryWarning } from '../words/describe-nights.js';
 import { describeUnavailable } from '../words/describe-result.js';
@@ -27,6 +28,8 @@ import { verdictWordOf } from './campaign/banner.js';
 import { kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
 import { STATUS_SIGNS } from './properties-text.js';
+
+const MOST_CHANGED_FUNCTIONS = 50;
 
 type Block = string | false | undefined;
 
@@ -53,6 +56,7 @@ export function renderSummary(campaign: CampaignRecord): string {
     ...[describeMemoryWarning(campaign), describeAllNights(campaign)].map((text) => text && plain(text)),
     propertiesTable(propertiesOfCampaign(campaign)),
     plain(describeScope(campaign)),
+    ...changeLines(campaign, MOST_CHANGED_FUNCTIONS).map(plain),
     ...(bugs
       ? shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) ? [] : bugBlocks(news, bugs)))
       : failureBlocks(campaign)),

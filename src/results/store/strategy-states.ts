@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
+import { aimedEpisodeSchema, changeReachSchema, changeSchema } from './change.js';
 import { faultGridSchema } from './fault-grid.js';
 import { nightLogSchema } from './night-log.js';
 import { triggerCountsSchema } from './occurrences.js';
@@ -49,6 +50,8 @@ export const searchSchema = z.object({
   without: z.array(z.string()).optional(),
   withTraitors: natural.optional(),
   posixDisk: z.boolean().optional(),
+  /** Hunts only: `--changed-since`. */
+  change: changeSchema.optional(),
   /** What the user gave for runs on servers. */
   calibration: calibrationSchema.optional(),
   startTimeoutMs: z.number().optional(),
@@ -109,6 +112,9 @@ export const huntStateSchema = z.object({
   classics: standardScenariosSchema.optional(),
   /** In a hunt of test commands: what became of each, and how many runs reached an `eventually_` or a `finally_`. */
   commands: z.object({ counts: commandCountsSchema, closed: natural }).optional(),
+  /** With `--changed-since`: which changed functions ran, and the episodes that reached the rare ones. */
+  changed: changeReachSchema.optional(),
+  reachedChange: z.array(aimedEpisodeSchema).optional(),
   /** False if no checker read the nodes' traces. */
   traces: z.boolean().optional(),
   /** Number of the last finished run, even if another shard made it. */

@@ -16,6 +16,7 @@ export function addCallersRunObservers(run: RunContext): void {
       environment.onEvent?.(event);
     },
     onPhase: (phase) => {
+      if (phase === 'load' && run.cluster?.functions) environment.onProgramsLoaded?.(run.cluster.functions);
       if (phase === 'load' || phase === 'heal') environment.onUse?.(phase === 'load' ? 'load' : 'rest');
     },
     afterRemoval: () => run.cluster?.functions && environment.onFunctions?.(run.cluster.functions, firstFaultUs),

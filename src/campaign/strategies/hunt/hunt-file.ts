@@ -19,6 +19,7 @@ export const huntFileSchema = searchFileSchema.extend({
     culprits: true,
     avoided: true,
     night: true,
+    reachedChange: true,
   }).shape,
   /** Absent if the backend is the simulator. */
   backend: z.string().optional(),
@@ -39,7 +40,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
   const warnings = caveatsOf(record).counts.flatMap(({ reason, checker, runs, example }) =>
     reason === 'warning' ? { checker, runs, ...example, replay: example.replay ?? '' } : [],
   );
-  const { traces, reached = [], leads = [], timing, commands } = hunt ?? {};
+  const { traces, reached = [], leads = [], timing, commands, changed } = hunt ?? {};
   const [error] = sumOf(
     tally
       .filter(preventsValidVerdict)
@@ -64,6 +65,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
     ...(workload && { workload }),
     ...(timing && { timing }),
     ...(commands && { commands }),
+    ...(changed && { changed }),
     ...(warnings.length > 0 && { warnings }),
     ...(backends[0] !== RUN_DEFAULTS.backend && { backend: backends[0] }),
     ...(error && {

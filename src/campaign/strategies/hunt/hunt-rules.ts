@@ -7,6 +7,7 @@ import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import { joinNightLogs } from '../../../results/store/night-log.js';
+import { sumOfChangeReach } from '../../../results/store/change.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
@@ -67,6 +68,7 @@ export const HUNT_RULES: CampaignRules = {
     const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
     const night = joinNightLogs(states.flatMap((state) => state.night ?? []));
     const reach = mergeCoverage(shards.map((shard) => shard.reach));
+    const changed = sumOfChangeReach(states.map((state) => state.changed));
     return {
       ...(reach && { reach }),
       hunt: {
@@ -78,6 +80,7 @@ export const HUNT_RULES: CampaignRules = {
         ...(commands.length > 0 && {
           commands: { counts: sumOfCommands(commands.map(({ counts }) => counts)), closed },
         }),
+        ...(changed && { changed, reachedChange: states.flatMap((state) => state.reachedChange ?? []) }),
         lastRun,
         ...(new Set(ends).size > 1 && { ends }),
         reached,

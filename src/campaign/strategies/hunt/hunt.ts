@@ -70,6 +70,7 @@ export async function hunt(
   if (without.length > 0) flags.push(['without', without.join(',')]);
   if (options.withTraitors) flags.push(['with-traitors', String(options.withTraitors)]);
   if (options.posixDisk) flags.push(['posix-disk']);
+  if (options.change) flags.push(['changed-since', options.change.since]);
   const { calibration, startTimeoutMs } = options;
   if (startTimeoutMs) flags.push(['start-timeout', `${startTimeoutMs}ms`]);
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);

@@ -35,7 +35,7 @@ async function sweep(own: string[], path: readonly string[]): Promise<string[]> 
     },
   });
   const [nemesis, random, hit] = [waitingAt('own-code'), new Random(1), [] as string[]];
-  while (!aim.hasSwept(nemesis, hit.length)) hit.push((await aim.next(nemesis, random, 1e6))?.function ?? '');
+  while (!aim.hasSwept(nemesis, hit.length)) hit.push((await aim.next(nemesis, random, () => 1e6))?.function ?? '');
   return hit;
 }
 
@@ -60,7 +60,7 @@ it('about half of the waits for a rare place are for those that have run, howeve
     next: async (wanted) => void awaited.push(wanted.functions),
   });
   const random = new Random(1);
-  for (let wait = 0; wait < 60; wait++) await aim.next(waitingAt('rare'), random, 1e6);
+  for (let wait = 0; wait < 60; wait++) await aim.next(waitingAt('rare'), random, () => 1e6);
   const ofRun = awaited.filter((places) => places.every((place) => known.indexOf(place) < 4));
   expect(ofRun.length).toSatisfy((waits) => waits > 18 && waits < 42);
 });

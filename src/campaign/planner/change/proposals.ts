@@ -1,0 +1,134 @@
+// Chooses what the next episode does for one changed function.
+import { kill, type Steps } from '../../../core/contracts/scenario-steps.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { AimedEpisode, ChangedFunction, ChangeReach } from '../../../results/store/change.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { withFewRounds } from '../../drawing/draw-steps.js';
+import { type ClusterShape, isLeftOut, variantsOf } from '../../drawing/scenario-table.js';
+import { singleFaults } from '../episodes/combinations.js';
+import type { ProposedEpisode } from '../episodes/episode-source.js';
+import { loosened } from '../episodes/variations.js';
+import { AIMS, type Aim, placesOf } from './aims.js';
+import { isRoutine } from './reach.js';
+import { promiseFor } from './topics.js';
+
+export interface AimContext extends ClusterShape {
+  readonly drawer: RunDrawer;
+  readonly random: Random;
+  readonly reach: ChangeReach;
+  /** The episodes of this hunt that reached changed functions. */
+  readonly reached: readonly AimedEpisode[];
+  /** The episodes of earlier hunts that reached this function. */
+  remembered(changed: ChangedFunction): readonly AimedProposal[];
+  tried(name: string): number;
+}
+
+export interface AimedProposal extends ProposedEpisode {
+  /** The run in which these faults have reached the function. */
+  readonly like?: Partial<Pick<RunOptions, 'workload' | 'systemOptions'>>;
+}
+
+/**
+ * `again`: an episode that has reached the function. `varied`: the same with one more fault. `topic`: a scenario that suits
+ * the words of its code. `alone`: no other fault.
+ */
+type Turn = readonly [background: 'again' | 'varied' | 'topic' | 'alone', aim: Aim];
+
+/** Many bugs need no fault at the function, and a crash there may repair their damage. So some turns have none. */
+// biome-ignore format: a table
+const TURNS: Readonly<Record<'routine' | 'rare' | 'unseen', readonly Turn[]>> = {
+  routine: [['topic', AIMS.none], ['alone', AIMS.sweep], ['topic', AIMS.briefPauses], ['topic', AIMS.none], ['alone', AIMS.powerOfAll], ['topic', AIMS.longPauses], ['alone', AIMS.pauseUntilDeposed], ['topic', AIMS.powerOfOne], ['alone', AIMS.sweep], ['topic', AIMS.cut]],
+  rare: [['topic', AIMS.none], ['again', AIMS.briefPauses], ['topic', AIMS.none], ['again', AIMS.powerOfOne], ['topic', AIMS.longPauses], ['varied', AIMS.none], ['again', AIMS.powerOfAll], ['topic', AIMS.kill], ['again', AIMS.longPauses], ['varied', AIMS.cut]],
+  unseen: [['topic', AIMS.none]],
+};
+
+/** A function that has not run in this many of its turns may be out of the adapter's reach, and its turns become rarer. */
+const HOPEFUL_TURNS = 2;
+
+/** Not every scenario suits a run, so this many are offered. */
+const OFFERED = 10;
+
+const RESTART = kill({ target: 'all', after: 'calm' }, { lastsMs: [1, 30], pausesMs: [20, 200] });
+
+/** The name under which the turns of a function are counted. */
+export function turnsNameOf({ name }: ChangedFunction): string {
+  return `aimed at ${name}`;
+}
+
+/** The changed functions, from the one that is furthest behind its share. That grows slowly with the size of its change. */
+export function dueFunctions({
+  reach,
+  tried,
+  random,
+  remembered,
+}: Pick<AimContext, 'reach' | 'tried' | 'random' | 'remembered'>): ChangedFunction[] {
+  const needOf = (changed: ChangedFunction): number => {
+    const turns = tried(turnsNameOf(changed));
+    const hope = changed.episodes > 0 ? 1 : 1 / Math.max(1, turns + 2 - HOPEFUL_TURNS);
+    const share = Math.min(1, changed.weight) * (1 + Math.log10(1 + changed.weight) / 2);
+    return ((turns === 0 && remembered(changed).length > 0 ? 2 : 1) * hope * share) / (1 + turns);
+  };
+  const needs = new Map(reach.functions.map((each) => [each, needOf(each)]));
+  return random.shuffle(reach.functions).sort((left, right) => (needs.get(right) ?? 0) - (needs.get(left) ?? 0));
+}
+
+/** The episodes for the function's next turn, the best first. */
+export async function proposalsFor(changed: ChangedFunction, context: AimContext): Promise<AimedProposal[]> {
+  const { reach, random, possible, tried } = context;
+  const leastTried = (all: readonly AimedProposal[]): AimedProposal[] =>
+    all.toSorted((left, right) => tried(left.parts?.[0] ?? '') - tried(right.parts?.[0] ?? ''));
+  const remembered = leastTried(context.remembered(changed));
+  const again = leastTried([...reachedBefore(changed, context), ...remembered]);
+  const kind = isRoutine(changed, reach) ? 'routine' : changed.episodes > 0 || again.length > 0 ? 'rare' : 'unseen';
+  const turn = tried(turnsNameOf(changed));
+  const [usual, aim] = TURNS[kind][turn % TURNS[kind].length] as Turn;
+  const isRememberedDue = kind === 'rare' && turn === 0 && remembered.length > 0;
+  const aimed = aim(placesOf(changed, kind === 'routine', random));
+  const faults = (await possible.firstOf([aimed, aimed.slice(0, 1)])) ?? [];
+  const extra = usual === 'varied' ? random.shuffle(await singleFaults(possible)).slice(0, 1) : [];
+  const own = {
+    again,
+    varied: again.map((each) => ({ ...each, schedule: [...each.schedule, ...extra] })),
+    topic: isRememberedDue ? remembered : [],
+    alone: faults.length > 0 ? [{ schedule: [] }] : [],
+  }[usual];
+  return [...own, ...(await scenariosFor(changed, context))].map((each: AimedProposal) => ({
+    ...each,
+    parts: [...(each.parts ?? []), turnsNameOf(changed)],
+    schedule: [...each.schedule, ...faults],
+  }));
+}
+
+function reachedBefore({ name }: ChangedFunction, { reached }: AimContext): AimedProposal[] {
+  return reached.flatMap(({ options, functions }, index) => {
+    if (!functions.includes(name) || countEpisodes(options) === 0) return [];
+    const { nemeses, nodes, workload, systemOptions } = options;
+    const steps = nemeses.filter((each) => 'duration' in each.options).map((each) => ({ ...loosened(each), nodes }));
+    // The function may have run only as the nodes recovered from the data-loss check, which comes too late for an aim.
+    const crashes = (some: Steps | typeof nemeses): boolean => some.some((each) => /^(kill|power)$/.test(each.name));
+    const schedule = crashes(nemeses) && !crashes(steps) ? [...steps, RESTART] : steps;
+    return { parts: [`episode ${index + 1} at the change`], schedule, like: { workload, systemOptions } };
+  });
+}
+
+/** The written scenarios that promise most for the function, and that the hunt has tried least. */
+async function scenariosFor(changed: ChangedFunction, context: AimContext): Promise<AimedProposal[]> {
+  const { drawer, possible, random, tried } = context;
+  const promiseOf = promiseFor(changed);
+  const partOf = (name: string): string => `${name}, at the change`;
+  const ranked = drawer.table
+    .filter(({ source }) => !isLeftOut(source, drawer.target))
+    .map((scenario) => ({
+      scenario,
+      score: (promiseOf(scenario.name) * (1 + random.float() / 2)) / (1 + 2 * tried(partOf(scenario.name))),
+    }))
+    .sort((left, right) => right.score - left.score);
+  const proposals: AimedProposal[] = [];
+  for (const { scenario } of ranked) {
+    const steps = await possible.firstOf(random.shuffle(variantsOf(scenario, context, random)));
+    const { name } = scenario;
+    if (steps && proposals.push({ name, parts: [partOf(name)], schedule: withFewRounds(steps) }) === OFFERED) break;
+  }
+  return proposals;
+}

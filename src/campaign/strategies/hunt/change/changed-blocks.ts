@@ -1,0 +1,140 @@
+// Finds the declarations that a hunk changes. It goes by indentation, which works in every language and with part of a file.
+import { wordsOf } from '../../../../core/ports/function-names.js';
+import type { ChangedBlock } from '../../../../results/store/change.js';
+
+export interface Hunk {
+  /** The number of its first line in the new version. */
+  readonly newStart: number;
+  /** Each begins with a space, `+` or `-`. */
+  readonly lines: readonly string[];
+  /** What follows its `@@`: the last line above it that is not indented. */
+  readonly heading?: string | undefined;
+}
+
+interface Line {
+  readonly sign: string;
+  /** In the new version. A removed line has the number of the line after it. */
+  readonly number: number;
+  readonly indent: number;
+  readonly code: string;
+}
+
+/** Blank lines, comments, attributes, directives and labels. Their indentation says nothing. */
+const NO_CODE = /^($|\/\/|\/\*|\*(\s|\/|$)|#|\w+:$)/;
+
+/** It belongs to the statement above it that has the same indentation. */
+const CONTINUATION = /^([)\]{}>]|where\b)/;
+
+/** A declaration that may have functions in it. */
+const CONTAINER =
+  /^(unsafe )?impl\b|^([\w@]+(\([^)]*\))?\s+)*((class|record)\s+\w+\s*[(<]|(class|interface|enum|object|trait|mod|namespace|struct|union|extern)\b[^(]*$)/;
+
+/** A declaration whose lines are in no function of the program. */
+const DATA =
+  /^(type|var|const|import)\s+(\(|\w+(?!.*\) *\{$))|^(pub(\(\w+\))? )?(use |mod tests?\b)|^pub(\(\w+\))? (struct|enum) /;
+
+const FUNCTION = /^func\b|\bfn \w/;
+
+const LOGGING =
+  /^([\w.()]*\.)?(log|logger|lg|plog|LOG|LOGGER|tracing|zap)(\.|::)|^(\w+\.)*(debug|trace|info|notice|warn)f?!?\(/i;
+
+const LOGGING_WEIGHT = 0.1;
+
+/** A call this many lines from a changed one counts as near it. */
+const NEAR_LINES = 2;
+
+const MOST = { words: 60, calls: 12, heading: 200 } as const;
+
+/** Changes of comments and of white space count for nothing. Neither does a function that is removed as a whole. */
+export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
+  const all = linesOf(hunk);
+  const [before, after] = ['+', '-'].map((other) => all.filter(({ sign }) => sign !== other)) as [Line[], Line[]];
+  const changed = withoutReformatted(all);
+  const byDeclaration = new Map<Line, { isOpen: boolean; lines: Line[] }>();
+  for (const side of [before, after]) {
+    for (const [line, chain] of chainsOf(side)) {
+      const declaration = changed.has(line) ? chain.find(({ code }) => !CONTAINER.test(code)) : undefined;
+      if (!declaration) continue;
+      const isOpen = declaration === chain[0] && declaration.indent > 0 && !FUNCTION.test(declaration.code);
+      if (declaration.sign === '-' && !isOpen) continue;
+      const own = byDeclaration.get(declaration) ?? { isOpen, lines: [] };
+      own.lines.push(line);
+      byDeclaration.set(declaration, own);
+    }
+  }
+  return [...byDeclaration].flatMap(([declaration, { isOpen, lines }]) => {
+    const heading = isOpen ? hunk.heading : declaration.code;
+    if (heading && DATA.test(heading)) return [];
+    // A removed line lay between two others, and the second may already be in the next function.
+    const from = declaration.sign === '-' ? declaration.number - 1 : declaration.number;
+    const to = declaration.sign === '-' ? from : lastLineOf(declaration, after);
+    const near = after.filter(
+      ({ number }) =>
+        number > from && number <= to && lines.some((line) => Math.abs(line.number - number) <= NEAR_LINES),
+    );
+    const telling = lines.filter(({ code }) => !LOGGING.test(code));
+    const words = new Set(wordsOf(telling.map(({ code }) => withoutTexts(code)).join(' ')).split(' '));
+    const calls = [...telling.filter((line) => line.sign === '+' && (isOpen || line !== declaration)), ...near]
+      .filter(({ code }) => !LOGGING.test(code))
+      .flatMap(({ code }) => withoutTexts(code).match(/\w+(?=\()/g) ?? []);
+    return {
+      from,
+      to,
+      ...(isOpen && { isOpen }),
+      ...(heading && (!isOpen || FUNCTION.test(heading)) && { heading: heading.slice(0, MOST.heading) }),
+      weight: telling.length + LOGGING_WEIGHT * (lines.length - telling.length),
+      words: [...words].slice(0, MOST.words).join(' '),
+      calls: [...new Set(calls)].slice(0, MOST.calls),
+    };
+  });
+}
+
+function linesOf({ newStart, lines }: Hunk): Line[] {
+  let next = newStart;
+  return lines.flatMap((text) => {
+    const sign = text.charAt(0) || ' ';
+    if (sign === '\\') return [];
+    const number = sign === '-' ? next : next++;
+    const code = text
+      .slice(1)
+      .replace(/\s\/\/[^"]*$/, '')
+      .trim();
+    const indent = text.slice(1).replaceAll('\t', '        ').search(/\S/);
+    return NO_CODE.test(code) ? [] : { sign, number, indent, code };
+  });
+}
+
+/** The added and removed lines, but for the stretches in which both have the same code. */
+function withoutReformatted(all: readonly Line[]): Set<Line> {
+  const stretches: Line[][] = [[]];
+  for (const line of all)
+    if (line.sign !== ' ') stretches.at(-1)?.push(line);
+    else if (stretches.at(-1)?.length) stretches.push([]);
+  const codeOf = (lines: readonly Line[], wanted: string): string =>
+    lines.map(({ sign, code }) => (sign === wanted ? code.replace(/\s/g, '') : '')).join('');
+  return new Set(stretches.filter((lines) => codeOf(lines, '+') !== codeOf(lines, '-')).flat());
+}
+
+/** For each line: the first lines of the statements that it lies in, from the outermost to its own. */
+function chainsOf(side: readonly Line[]): [Line, readonly Line[]][] {
+  let chain: Line[] = [];
+  return side.map((line) => {
+    const continues = CONTINUATION.test(line.code) && chain.some(({ indent }) => indent === line.indent);
+    chain = chain.filter(({ indent }) => indent < line.indent || (continues && indent === line.indent));
+    if (!continues) chain.push(line);
+    return [line, chain];
+  });
+}
+
+function lastLineOf(declaration: Line, side: readonly Line[]): number {
+  const below = side.slice(side.indexOf(declaration));
+  const end = below.findIndex(
+    ({ indent, code }, index) =>
+      index > 0 && (indent < declaration.indent || (indent === declaration.indent && !CONTINUATION.test(code))),
+  );
+  return below.at(end < 0 ? -1 : end - 1)?.number ?? declaration.number;
+}
+
+function withoutTexts(code: string): string {
+  return code.replace(/"(\\.|[^"\\])*"/g, '');
+}

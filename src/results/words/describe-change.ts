@@ -1,0 +1,58 @@
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { shortName } from '../../core/ports/functions.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import { CHANGE_REACHES, type ChangedFunction } from '../store/change.js';
+import { shortCommit } from './describe-bugs.js';
+
+const TITLES: Readonly<Record<ChangedFunction['reach'], string>> = {
+  faults: 'Ran under faults',
+  calm: 'Ran only without faults',
+  unsure: 'Perhaps inlined',
+  never: 'Never ran',
+};
+
+const MOST_FILES = 3;
+
+export interface ChangeDescription {
+  /** One or two sentences. */
+  readonly summary: string;
+  /** The functions by how they ran, from the worst. No group is empty. */
+  readonly groups: readonly { readonly title: string; readonly functions: readonly ChangedFunction[] }[];
+  /** Names the changed sources in which the program has no changed function. */
+  readonly unmatched?: string | undefined;
+}
+
+/** Undefined unless the campaign is a hunt with `--changed-since`. */
+export function describeChange({ search, hunt }: CampaignRecord): ChangeDescription | undefined {
+  if (!search?.change) return undefined;
+  const { since, files } = search.change;
+  const change = /^[\da-f]{40,64}$/.test(since) ? `The change since ${shortCommit(since)}` : `The change in ${since}`;
+  const asUsual = (why: string) => ({ summary: `${why}, so the hunt was not aimed.`, groups: [] });
+  if (!hunt?.changed) return asUsual('Assay saw no functions of these nodes');
+  const { functions } = hunt.changed;
+  const others = files.map(({ path }) => path).filter((path) => functions.every(({ file }) => file !== path));
+  const named = [
+    ...others.slice(0, MOST_FILES),
+    ...(others.length > MOST_FILES ? [count(others.length - MOST_FILES, 'other file')] : []),
+  ];
+  const unmatched =
+    others.length > 0 ? `Assay sees no changed function of the program in ${enumerated(named)}.` : undefined;
+  if (functions.length === 0) return { ...asUsual(`${change} touches no function that the nodes run`), unmatched };
+  const groups = CHANGE_REACHES.toReversed()
+    .map((reach) => ({ title: TITLES[reach], functions: functions.filter((each) => each.reach === reach) }))
+    .filter((group) => group.functions.length > 0);
+  const tested = functions.filter(({ reach }) => reach === 'faults').length;
+  const summary = `${change} touches ${count(functions.length, 'function')}, of which ${grouped(tested)} ran under faults.`;
+  return { summary, groups, unmatched };
+}
+
+/** The same as lines of text, with up to `most` names in each. */
+export function changeLines(record: CampaignRecord, most: number): string[] {
+  const { summary, groups = [], unmatched } = describeChange(record) ?? {};
+  const lists = groups.map(({ title, functions }) => {
+    const names = functions.slice(0, most).map(({ name }) => shortName(name));
+    const more = functions.length > most ? ` and ${grouped(functions.length - most)} more` : '';
+    return `${title}: ${names.join(', ')}${more}.`;
+  });
+  return [summary, ...lists, unmatched].filter((line) => line !== undefined);
+}
