@@ -50,6 +50,49 @@ jobs:
       # This fails if there is no folder. Run the workflow once by hand on the main branch, or commit bugs/.
       - run: npx --no assay replay bugs
 
+  # Hunts in the code that the pull request changes. It only reads the folder of bugs.
+  change:
+    needs: replay
+    if: ${{ !cancelled() && github.event_name == 'pull_request' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      # GitHub checks out a merge, whose first parent is the main branch.
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 2
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci --allow-git=root
+      - run: BUILD
+      - name: Allow the simulator its user namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: actions/cache/restore@v5
+        with:
+          path: bugs/**/*.json
+          key: assay-bugs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-bugs-
+      - name: Hunt, and look for each new bug on the main branch too
+        run: |
+          npx --no assay hunt NAME --backend sim --bugs bugs --budget 5m --changed-since HEAD^ --seed "$GITHUB_RUN_NUMBER" || verdict=$?
+          cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY" || true
+          [ "${verdict:-0}" = 1 ] || exit "${verdict:-0}"
+          git checkout --quiet --force HEAD^
+          BUILD
+          npx --no assay replay results/latest --on-base --results results/base
+          echo '**The main branch has these bugs too, so they do not fail the job.**' >> "$GITHUB_STEP_SUMMARY"
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: change
+          path: |
+            results/
+            !results/latest
+            !results/base/latest
+          retention-days: 30
+
   hunt:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04

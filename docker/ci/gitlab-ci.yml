@@ -49,6 +49,32 @@ replay:
     reports:
       junit: results/[0-9]*/junit.xml
 
+# Hunts in the code that the merge request changes. It only reads the folder of bugs.
+change:
+  extends: .assay
+  stage: .post
+  when: always
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  # The results of the replays do not belong to this job.
+  dependencies: []
+  variables:
+    GIT_DEPTH: 0
+  script:
+    - npm ci --allow-git=root
+    - BUILD
+    - npx --no assay hunt NAME --backend sim --bugs bugs --budget 5m --changed-since "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --seed "$CI_PIPELINE_IID" || verdict=$?
+    - test "${verdict:-0}" = 1 || exit "${verdict:-0}"
+    # A new bug fails the job, unless the commit before the change has it too.
+    - git checkout --quiet --force "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
+    - BUILD
+    - npx --no assay replay results/latest --on-base --results results/base
+  artifacts:
+    when: always
+    paths: [results/]
+    reports:
+      junit: results/*-hunt-*/junit.xml
+
 hunt:
   extends: .assay
   parallel: 4

@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { withBugsOfMainBranch } from '../campaign/bugs/for-change.js';
 import { openBugFolder } from '../campaign/bugs/open-folder.js';
 import type { CampaignEnvironment, StoredCampaign } from '../campaign/runs/environment.js';
 import { defaultJobs } from '../campaign/runs/pool/default-jobs.js';
@@ -173,6 +174,7 @@ async function bugsOf(
   if (earlier && !earlier.bugs)
     throw new AssayError('bad-argument', `${earlier.id} was started without --bugs`, 'Leave out --bugs or --resume.');
   const folder = await openBugFolder(path, system);
+  if (flags.changedSince !== undefined || earlier?.search?.change) return withBugsOfMainBranch(folder);
   if (!shard) requireWritable(path);
   return folder;
 }

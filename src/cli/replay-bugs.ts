@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { NeedsContainerError } from '../backends/needs-container.js';
+import { failingSchedulesOf, isProgramOfHunt } from '../campaign/bugs/for-change.js';
 import { adviceOnRenaming, withSystemRenamed } from '../campaign/bugs/open-folder.js';
 import { scheduleWithOptions } from '../campaign/changed/given-options.js';
 import { symptomOf } from '../campaign/changed/symptoms.js';
@@ -10,12 +11,15 @@ import { scheduleUntilViolation } from '../campaign/shrink/until-violation.js';
 import { failureInFile, failureInRun } from '../campaign/strategies/prove-fix/tried-failures.js';
 import { replayBugs } from '../campaign/strategies/replay-bugs.js';
 import { withOptionChanges } from '../core/contracts/program-options.js';
+import { enumerated } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
-import { type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';
-import type { Bug, BugUpdate } from '../results/store/bugs.js';
+import { BUGS_COPY_FOLDER, type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';
+import type { Bug, BugsState } from '../results/store/bugs.js';
+import { openCampaign } from '../results/store/open-campaign.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { isScheduleFile, SCHEDULE_FILE } from '../results/store/schedule-file.js';
 import { nameOf } from '../results/verdict/failure.js';
+import { describeUnexplained } from '../results/words/describe-bugs.js';
 import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
 import { catalogueFor } from '../run/catalogue/overridden-plugins.js';
 import { planRun } from '../run/plan/plan-run.js';
@@ -74,12 +78,57 @@ export async function replayForBisect(
   else session.exitCode = states.includes('undecided') ? BISECT_SKIP : EXIT.valid;
 }
 
+/**
+ * `assay replay --on-base`: asks whether this build has all that failed the hunt of a change. Whatever is not shown to occur
+ * here counts against the change.
+ */
+export async function replayOnBase(
+  name: string,
+  store: ResultsStore,
+  session: Session,
+  command: Command,
+): Promise<void> {
+  const { record, folder: own } = await openCampaign(store, name);
+  if (!record.search?.change || record.bugs?.verdict !== 'invalid' || record.shard)
+    throw new AssayError(
+      'bad-argument',
+      `--on-base needs a hunt with --changed-since and --bugs that has found a bug, but ${record.id} is not one`,
+      'Name the results of such a hunt. Merge its shards first.',
+    );
+  const path = own.file(BUGS_COPY_FOLDER);
+  const folder = await readBugs(path);
+  const bugs = failingSchedulesOf(record.bugs, folder);
+  const absent = new Set<string>();
+  for (const bug of bugs) {
+    const { replays } = await play(path, { ...folder, bugs: [bug], bisects: true }, session, command);
+    const failed = replays.find(({ conclusion }) => conclusion === 'occurs');
+    if (!failed) absent.add(bug.name);
+    else if (record.hunt?.changed?.functions.length && isProgramOfHunt(failed, bug, folder))
+      throw new AssayError(
+        'bad-argument',
+        '--on-base has replayed the same program that the hunt tested, although the change touches its functions',
+        'Check out the commit before the change, and build it. If you have, look at why your build kept the old program.',
+      );
+  }
+  const shared = [...new Set(bugs.map((bug) => bug.name))].filter((each) => !absent.has(each));
+  const unexplained = describeUnexplained({ ...record.bugs, missing: undefined });
+  const isCleared = bugs.length > 0 && absent.size === 0 && !unexplained;
+  const sentences = [
+    shared.length > 0 && `The base commit also has ${enumerated(shared)}.`,
+    absent.size > 0 && `The base commit did not show all failures of ${enumerated([...absent])}.`,
+    unexplained,
+    isCleared ? 'So the hunt found no bug that only the change has.' : 'So the change may have brought a bug.',
+  ];
+  session.print(`\n${sentences.filter(Boolean).join(' ')}`);
+  session.exitCode = isCleared ? EXIT.valid : EXIT.invalid;
+}
+
 async function play(
   name: string,
   stored: BugsToPlay,
   session: Session,
   command: Command,
-): Promise<{ readonly news: readonly BugUpdate[]; readonly catalogue: Catalogue }> {
+): Promise<Pick<BugsState, 'news' | 'replays'> & { readonly catalogue: Catalogue }> {
   let folder = stored;
   const catalogue = await loadPlugins(session, async (all) => {
     folder = withPresentName(stored, all);
@@ -99,7 +148,7 @@ async function play(
     { session, command, catalogue, earlier: undefined, documentOf: (each) => each },
     (environment) => replayBugs({ system, command: words.flat().join(' ') }, { ...environment, jobs: 1, bugs }),
   );
-  return { news: record.bugs?.news ?? [], catalogue };
+  return { news: record.bugs?.news ?? [], replays: record.bugs?.replays ?? [], catalogue };
 }
 
 function systemOf({ schedules, history }: BugFolder): string {

@@ -15,6 +15,8 @@ export interface Trigger {
 
 export interface Pipeline {
   isGreen: boolean;
+  /** The names of the jobs that have failed it. */
+  readonly failed: string[];
   log: string;
   /** A folder with all artifacts, at their paths in the project. */
   readonly published: string;
@@ -34,7 +36,7 @@ export abstract class CiService {
 
   protected template<Content>(name: string, { build }: Trigger): Content {
     const text = readFileSync(join(PACKAGE_ROOT, 'docker/ci', name), 'utf8')
-      .replace(/hunt NAME(.*) --budget 30m/, `hunt ${this.hunt}$1`)
+      .replace(/hunt NAME(.*) --budget \d+m/g, `hunt ${this.hunt}$1`)
       .replace(/\$\{\{ matrix.part }}\/4/, '1/1')
       .replace(/BUILD$/gm, build)
       .replace(/npm ci.*|sudo sysctl.*/g, 'echo');
@@ -85,7 +87,7 @@ interface Workflow {
 export class GitHub extends CiService {
   async run(trigger: Trigger): Promise<Pipeline> {
     const { env, jobs } = this.template<Workflow>('github-actions.yml', trigger);
-    const pipeline = { isGreen: true, log: '', published: temporaryFolder() };
+    const pipeline = { isGreen: true, failed: [] as string[], log: '', published: temporaryFolder() };
     const parts = temporaryFolder();
     const values: Record<string, string> = {
       'github.event_name': { night: 'schedule', 'by hand': 'workflow_dispatch', request: 'pull_request' }[
@@ -100,7 +102,7 @@ export class GitHub extends CiService {
         .replace(/(github|steps)\.[\w.-]+/g, (name) => `'${values[name] ?? ''}'`);
       return runInNewContext(code, { cancelled: () => false, always: () => true });
     };
-    for (const { steps } of Object.values(jobs).filter((job) => holds(job.if))) {
+    for (const [job, { steps }] of Object.entries(jobs).filter(([, each]) => holds(each.if))) {
       const [folder, RUNNER_TEMP] = [this.checkOut(), temporaryFolder()];
       const [GITHUB_OUTPUT, GITHUB_STEP_SUMMARY] = [join(RUNNER_TEMP, 'output'), join(RUNNER_TEMP, 'summary')];
       const variables = { ...env, RUNNER_TEMP, GITHUB_OUTPUT, GITHUB_STEP_SUMMARY, GITHUB_RUN_NUMBER: '2' };
@@ -120,6 +122,7 @@ export class GitHub extends CiService {
           values[`steps.${id}.outputs.${output}`] = value;
       }
       pipeline.isGreen &&= !hasFailed;
+      if (hasFailed) pipeline.failed.push(job);
     }
     return pipeline;
   }
@@ -130,6 +133,7 @@ interface Job {
   readonly script: string[];
   readonly stage?: string;
   readonly when?: string;
+  readonly dependencies?: readonly string[];
   readonly allow_failure?: boolean;
   readonly cache: { readonly paths: string[]; readonly policy: string; readonly when?: string };
   readonly artifacts?: { readonly paths: string[]; readonly when?: string };
@@ -138,28 +142,30 @@ interface Job {
 export class GitLab extends CiService {
   async run(trigger: Trigger): Promise<Pipeline> {
     const { '.assay': base, ...jobs } = this.template<Record<string, Job>>('gitlab-ci.yml', trigger);
-    const pipeline = { isGreen: true, log: '', published: temporaryFolder() };
+    const pipeline = { isGreen: true, failed: [] as string[], log: '', published: temporaryFolder() };
     const variables = {
       CI_PIPELINE_SOURCE: { night: 'schedule', 'by hand': 'web', request: 'merge_request_event' }[trigger.event],
       CI_COMMIT_BRANCH: trigger.branch ?? 'main',
       CI_DEFAULT_BRANCH: 'main',
+      CI_MERGE_REQUEST_DIFF_BASE_SHA: 'HEAD^',
       CI_PIPELINE_IID: '2',
       CI_NODE_INDEX: '1',
       CI_NODE_TOTAL: '1',
     };
-    for (const own of Object.values(jobs)) {
+    for (const [job, own] of Object.entries(jobs)) {
       const { rules, script, stage, when, allow_failure: mayFail = false, artifacts } = { ...base, ...own };
       const cache = { ...base?.cache, ...own.cache };
       if (!rules.some((rule) => runInNewContext(rule.if.replaceAll('$', ''), { ...variables }))) continue;
       if (stage && !pipeline.isGreen && when !== 'always') continue;
       const folder = this.checkOut();
       if (cache.policy.includes('pull')) copy(this.cache, cache.paths, folder);
-      if (stage) copy(pipeline.published, ['**/*'], folder);
+      if (stage && own.dependencies?.length !== 0) copy(pipeline.published, ['**/*'], folder);
       const isOk = await succeeds(script.join('\n'), folder, variables, pipeline);
       if (cache.policy.includes('push') && (isOk || cache.when === 'always'))
         this.cache = copy(folder, cache.paths, temporaryFolder());
       if (artifacts && (isOk || artifacts.when === 'always')) copy(folder, artifacts.paths, pipeline.published);
       pipeline.isGreen &&= isOk || mayFail;
+      if (!isOk && !mayFail) pipeline.failed.push(job);
     }
     return pipeline;
   }

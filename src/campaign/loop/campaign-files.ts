@@ -13,6 +13,7 @@ import { overallVerdict } from '../../results/verdict/judge.js';
 import { suggestedKnownEntries, verdictWithoutKnown } from '../../results/verdict/known.js';
 import { tallyOfLists } from '../../results/verdict/tally.js';
 import { runsOfUnaccepted, withBugs } from '../../results/verdict/with-bugs.js';
+import { recordBesideFolder } from '../bugs/for-change.js';
 import { recordNight } from '../bugs/record-night.js';
 import { issueCertificate } from '../certificate/issue-certificate.js';
 import type { StoredCampaign } from '../runs/environment.js';
@@ -106,8 +107,9 @@ export async function finishCampaign(
   }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined; readonly signal?: AbortSignal },
 ): Promise<StoredCampaign> {
   let error: unknown;
+  const recordBugs = draft.search?.change ? recordBesideFolder : recordNight;
   if (draft.bugs && !draft.shard && draft.profile !== BUG_REPLAY_PROFILE)
-    error = await recordNight(folder, draft.bugs, () => judgeCampaign(draft, rules, store)).catch(
+    error = await recordBugs(folder, draft.bugs, () => judgeCampaign(draft, rules, store)).catch(
       (thrown: unknown) => thrown,
     );
   await explainFailures(draft, store, signal);

@@ -32,6 +32,7 @@ const TIMES_NEARBY = 6;
 interface ReplayFlags {
   readonly results: string;
   readonly bisect?: boolean;
+  readonly onBase?: boolean;
   readonly confirmFix?: boolean;
   readonly known?: unknown;
   readonly times?: number;
@@ -67,12 +68,19 @@ export function addReplayCommand(program: Command, session: Session): void {
         'for `git bisect run`: exit with 1 if the failure occurs, 0 if it is gone, and 125 if undecided',
       ).conflicts(['pack', 'trust']),
     )
+    .addOption(
+      new Option(
+        '--on-base',
+        'for a hunt with --changed-since and --bugs, once you have built the commit before the change: exit with 0 only if that build has all the bugs that failed the hunt',
+      ).conflicts(['bisect', 'pack', 'trust', 'times', 'backend', 'confirmFix', 'json']),
+    )
     .addOption(confirmFixFlag())
     .addOption(knownFailuresFlag())
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
+      if (flags.onBase) return await (await import('../replay-bugs.js')).replayOnBase(run, store, session, command);
       if (flags.bisect || isBugFolder(run)) {
         const { replayFolder, replayForBisect } = await import('../replay-bugs.js');
         for (const flag of ['times', 'backend'] as const)

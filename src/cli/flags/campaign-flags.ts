@@ -15,6 +15,8 @@ export interface CampaignFlags {
   readonly resume?: string;
   readonly seed?: number;
   readonly known?: KnownFailures;
+  /** Hunts only. */
+  readonly changedSince?: string;
   readonly bugs?: string;
   readonly results: string;
   readonly verbose?: boolean;

@@ -22,7 +22,6 @@ export interface SearchFlags extends CampaignFlags {
   readonly nodes?: number;
   /** Hunts only. */
   readonly backend?: string;
-  readonly changedSince?: string;
   readonly workload?: ChosenWorkload;
   readonly nemesis?: readonly ChosenNemesis[];
   readonly without?: readonly string[];

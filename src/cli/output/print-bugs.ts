@@ -26,14 +26,14 @@ const MOST_ACCEPTED = 2;
  * With `isTerse`, the first accepted bugs that are still open get one line each, and the others are counted.
  */
 export function bugLines(
-  { backends, shard }: CampaignRecord,
+  { backends, shard, search }: CampaignRecord,
   bugs: BugsState,
   { results, verbose, isTerse }: { readonly results: string; readonly verbose: boolean; readonly isTerse?: boolean },
 ): Line[] {
   const isReplayable = backends.every((backend) => traitsByName(backend).replayable);
   const shown = shownBugs(bugs);
   const accepted = isTerse ? shown.filter(({ reason, state }) => reason !== undefined && state === 'open') : [];
-  const unnamed = accepted.slice(MOST_ACCEPTED);
+  const unnamed = search?.change ? [] : accepted.slice(MOST_ACCEPTED);
   const linesOf = (news: BugUpdate): Line[] => {
     const { name, state, verdict, runId, replay, bisect } = news;
     const { headline = '', story = [] } = news.schedules[0] ?? {};
@@ -51,9 +51,10 @@ export function bugLines(
       replay && `  Replay: ${replay}`,
       bisect && `  Bisect: ${bisect}`,
       bisect?.includes('make ||') && colours.dim(`    ${BISECT_ADVICE}`),
-      replay && colours.dim(`  To accept this bug as known, write a reason into ${reason}`),
+      replay && !search?.change && colours.dim(`  To accept this bug as known, write a reason into ${reason}`),
       verdict === 'unknown' &&
         bugs.nights.length > 0 &&
+        !search?.change &&
         colours.dim(
           `  If this bug stays undecided, accept it by writing a reason into ${reason}, or delete its folder.`,
         ),
@@ -66,6 +67,7 @@ export function bugLines(
     unexplained && `\n${unexplained}`,
     ...runsOfUnaccepted(bugs).others.map((runId) => reportLine(results, runId)),
     shard &&
+      !search?.change &&
       `\nA shard does not change ${bugs.folder}. \`assay merge\` updates that folder, and gives new bugs their permanent names.`,
   ];
 }

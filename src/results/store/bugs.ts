@@ -223,6 +223,9 @@ export function acceptanceReasonOf({ reason, lapsedReason, fixed }: Bug): string
   return fixed || reason === lapsedReason ? undefined : reason;
 }
 
+/** The reason for which the hunt of a change accepts the bugs that are open in its folder. It is never stored there. */
+export const ON_MAIN_BRANCH = 'The main branch has this bug too, so it does not fail the change.';
+
 /** Whether the user has said that a change of the configuration is the fix. */
 export function isFixConfirmed({ confirmation, lapsedConfirmation }: Bug): boolean {
   return confirmation !== undefined && confirmation !== lapsedConfirmation;

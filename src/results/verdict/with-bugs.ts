@@ -26,8 +26,15 @@ export function withBugs(record: CampaignRecord, tally: RunTally, standard: Camp
   return { ...record, verdict: hasFailed ? 'invalid' : verdict, bugs: { ...bugs, verdict } };
 }
 
-/** A fixed bug whose schedules no longer play fails no night. But a replay has tested nothing else. */
-export function verdictOfBug(news: BugUpdate, { profile, bugs }: Pick<CampaignRecord, 'profile' | 'bugs'>): Verdict {
+/**
+ * A fixed bug whose schedules no longer play fails no night. But a replay has tested nothing else. A change need not show that
+ * a bug of the main branch is fixed.
+ */
+export function verdictOfBug(
+  news: BugUpdate,
+  { profile, bugs, search }: Pick<CampaignRecord, 'profile' | 'bugs' | 'search'>,
+): Verdict {
+  if (search?.change && news.verdict === 'unknown') return 'valid';
   const isUntested = news.state === 'undecided' || (bugs !== undefined && !wasReplayed(news, bugs));
   return profile === BUG_REPLAY_PROFILE && isUntested && !news.reason ? 'unknown' : news.verdict;
 }

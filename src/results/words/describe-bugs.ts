@@ -5,6 +5,7 @@ import {
   type BugsState,
   type BugUpdate,
   type NightlyResult,
+  ON_MAIN_BRANCH,
   symptomsOf,
   type TimeAndCommit,
 } from '../store/bugs.js';
@@ -42,8 +43,13 @@ export function describeBugChanges(bugs: BugsState): string {
   const shown = shownBugs(bugs);
   const parts = BUG_STATES.flatMap((state) => {
     const own = shown.filter((news) => news.state === state && !staysFixed(news, bugs));
-    const accepted = own.filter(({ reason }) => reason).length;
-    return own.length === 0 ? [] : `${own.length} ${state}${accepted > 0 ? ` (${accepted} accepted)` : ''}`;
+    const excused = [
+      ...groupBy(
+        own.flatMap(({ reason }) => (reason ? excuseOf(reason) : [])),
+        (word) => word,
+      ),
+    ].map(([word, { length }]) => `${length} ${word}`);
+    return own.length === 0 ? [] : `${own.length} ${state}${excused.length > 0 ? ` (${excused.join(', ')})` : ''}`;
   });
   const old = shown.filter((news) => staysFixed(news, bugs));
   const unplayed = old.filter((news) => !wasReplayed(news, bugs)).length;
@@ -57,7 +63,11 @@ export function describeBugChanges(bugs: BugsState): string {
 
 /** "open, accepted" */
 export function describeState({ state, reason }: BugUpdate): string {
-  return reason ? `${state}, accepted` : state;
+  return reason ? `${state}, ${excuseOf(reason)}` : state;
+}
+
+function excuseOf(reason: string): string {
+  return reason === ON_MAIN_BRANCH ? 'known on the main branch' : 'accepted';
 }
 
 /** Sentences about how a bug shows, since when, and what its state rests on. */
@@ -72,7 +82,7 @@ export function describeBug(news: BugUpdate, { news: all }: BugsState): string[]
   if (describeMoment(lastSeen) !== describeMoment(firstSeen)) seen.push(`last seen ${describeMoment(lastSeen)}`);
   if (fixed) seen.push(`fixed ${describeMoment(fixed)}`);
   return [
-    reason && `Accepted: ${reason.replace(/(?<![.!?])$/, '.')}`,
+    reason === ON_MAIN_BRANCH ? reason : reason && `Accepted: ${reason.replace(/(?<![.!?])$/, '.')}`,
     `It shows as ${symptoms.join('; ')}.${symptomsOf(news).length > 1 ? ' Assay infers that these have the same cause.' : ''}`,
     parts.length > 0 &&
       `It is grouped with ${enumerated(parts)}. Assay infers that they are one bug, because one change fixed them.`,

@@ -1,4 +1,4 @@
-// The faults that begin at a changed function. Each list is played in turn, so the first ones find most.
+// The faults that begin at a changed function.
 import { kill, partition, power, type Steps, stall } from '../../../core/contracts/scenario-steps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { atAnyOf } from '../../../core/ports/functions.js';
@@ -31,9 +31,9 @@ export const AIMS = {
 } as const satisfies Record<string, Aim>;
 
 /** Keeps the command that replays a run short. */
-const MOST_PLACES = 8;
+const MOST_PLACES = 12;
 
 /** @param hasCallees whether faults also begin at what it calls. If the function runs seldom, others would call those first. */
 export function placesOf({ places, callees }: ChangedFunction, hasCallees: boolean, random: Random): string {
-  return atAnyOf(random.shuffle([...places, ...(hasCallees ? callees : [])]).slice(0, MOST_PLACES));
+  return atAnyOf(random.shuffle([...new Set([...places, ...(hasCallees ? callees : [])])]).slice(0, MOST_PLACES));
 }

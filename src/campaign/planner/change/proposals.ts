@@ -11,7 +11,7 @@ import type { ProposedEpisode } from '../episodes/episode-source.js';
 import { loosened } from '../episodes/variations.js';
 import { AIMS, type Aim, placesOf } from './aims.js';
 import { isRoutine } from './reach.js';
-import { promiseFor } from './topics.js';
+import { centralityOf, changesConcurrency, promiseFor } from './topics.js';
 
 export interface AimContext extends ClusterShape {
   readonly drawer: RunDrawer;
@@ -37,11 +37,25 @@ type Turn = readonly [background: 'again' | 'varied' | 'topic' | 'alone', aim: A
 
 /** Many bugs need no fault at the function, and a crash there may repair their damage. So some turns have none. */
 // biome-ignore format: a table
-const TURNS: Readonly<Record<'routine' | 'rare' | 'unseen', readonly Turn[]>> = {
-  routine: [['topic', AIMS.none], ['alone', AIMS.sweep], ['topic', AIMS.briefPauses], ['topic', AIMS.none], ['alone', AIMS.powerOfAll], ['topic', AIMS.longPauses], ['alone', AIMS.pauseUntilDeposed], ['topic', AIMS.powerOfOne], ['alone', AIMS.sweep], ['topic', AIMS.cut]],
+const TURNS: Readonly<Record<'routine' | 'allRoutine' | 'rare' | 'unseen', readonly Turn[]>> = {
+  routine: [['topic', AIMS.none], ['topic', AIMS.briefPauses], ['topic', AIMS.none], ['alone', AIMS.sweep], ['topic', AIMS.powerOfOne], ['topic', AIMS.longPauses], ['topic', AIMS.cut]],
+  allRoutine: [['alone', AIMS.sweep], ['alone', AIMS.powerOfAll], ['alone', AIMS.pauseUntilDeposed], ['alone', AIMS.sweep], ['alone', AIMS.powerOfOne], ['alone', AIMS.longPauses]],
   rare: [['topic', AIMS.none], ['again', AIMS.briefPauses], ['topic', AIMS.none], ['again', AIMS.powerOfOne], ['topic', AIMS.longPauses], ['varied', AIMS.none], ['again', AIMS.powerOfAll], ['topic', AIMS.kill], ['again', AIMS.longPauses], ['varied', AIMS.cut]],
   unseen: [['topic', AIMS.none]],
 };
+
+/** If the change is about threads, every second turn is one of these. */
+// biome-ignore format: a table
+const RACING_TURNS: Readonly<Partial<Record<keyof typeof TURNS, readonly Turn[]>>> = {
+  routine: [['alone', AIMS.sweep], ['topic', AIMS.longPauses], ['alone', AIMS.sweep], ['alone', AIMS.pauseUntilDeposed]],
+  rare: [['again', AIMS.briefPauses], ['again', AIMS.longPauses], ['topic', AIMS.briefPauses]],
+};
+
+/** Stands for all functions that run in every episode, because one episode can have faults at each of them. */
+const ALL_ROUTINE = 'all routine functions';
+
+/** The share of a function whose words suggest nothing, relative to that of a central one. */
+const LEAST_SHARE = 0.3;
 
 /** A function that has not run in this many of its turns may be out of the adapter's reach, and its turns become rarer. */
 const HOPEFUL_TURNS = 2;
@@ -56,7 +70,7 @@ export function turnsNameOf({ name }: ChangedFunction): string {
   return `aimed at ${name}`;
 }
 
-/** The changed functions, from the one that is furthest behind its share. That grows slowly with the size of its change. */
+/** The changed functions, from the one that is furthest behind its share. That depends on its words, and grows slowly with its change. */
 export function dueFunctions({
   reach,
   tried,
@@ -66,11 +80,32 @@ export function dueFunctions({
   const needOf = (changed: ChangedFunction): number => {
     const turns = tried(turnsNameOf(changed));
     const hope = changed.episodes > 0 ? 1 : 1 / Math.max(1, turns + 2 - HOPEFUL_TURNS);
-    const share = Math.min(1, changed.weight) * (1 + Math.log10(1 + changed.weight) / 2);
+    const size = Math.min(1, changed.weight) * (1 + Math.log10(1 + changed.weight) / 2);
+    const share = size * (LEAST_SHARE + (1 - LEAST_SHARE) * centralityOf(changed));
     return ((turns === 0 && remembered(changed).length > 0 ? 2 : 1) * hope * share) / (1 + turns);
   };
-  const needs = new Map(reach.functions.map((each) => [each, needOf(each)]));
-  return random.shuffle(reach.functions).sort((left, right) => (needs.get(right) ?? 0) - (needs.get(left) ?? 0));
+  const all = [...reach.functions, ...allRoutineOf(reach)];
+  const needs = new Map(all.map((each) => [each, needOf(each)]));
+  return random.shuffle(all).sort((left, right) => (needs.get(right) ?? 0) - (needs.get(left) ?? 0));
+}
+
+/** Empty if no function is routine. */
+function allRoutineOf(reach: ChangeReach): ChangedFunction[] {
+  const routine = reach.functions.filter((each) => isRoutine(each, reach));
+  return routine.slice(0, 1).map((first) => ({
+    ...first,
+    name: ALL_ROUTINE,
+    weight: Math.max(...routine.map(({ weight }) => weight)),
+    words: routine.map(({ words }) => words).join(' '),
+    places: routine.flatMap(({ places }) => places),
+    callees: routine.flatMap(({ callees }) => callees),
+  }));
+}
+
+function turnOf(changed: ChangedFunction, kind: keyof typeof TURNS, turn: number): Turn {
+  const racing = changesConcurrency(changed) ? RACING_TURNS[kind] : undefined;
+  const turns = racing && turn % 2 === 0 ? racing : TURNS[kind];
+  return turns[(racing ? Math.floor(turn / 2) : turn) % turns.length] as Turn;
 }
 
 /** The episodes for the function's next turn, the best first. */
@@ -82,7 +117,7 @@ export async function proposalsFor(changed: ChangedFunction, context: AimContext
   const again = leastTried([...reachedBefore(changed, context), ...remembered]);
   const kind = isRoutine(changed, reach) ? 'routine' : changed.episodes > 0 || again.length > 0 ? 'rare' : 'unseen';
   const turn = tried(turnsNameOf(changed));
-  const [usual, aim] = TURNS[kind][turn % TURNS[kind].length] as Turn;
+  const [usual, aim] = turnOf(changed, changed.name === ALL_ROUTINE ? 'allRoutine' : kind, turn);
   const isRememberedDue = kind === 'rare' && turn === 0 && remembered.length > 0;
   const aimed = aim(placesOf(changed, kind === 'routine', random));
   const faults = (await possible.firstOf([aimed, aimed.slice(0, 1)])) ?? [];

@@ -35,6 +35,10 @@ export const TOPICS: readonly Topic[] = [
 /** Code that only the workloads without keys reach. */
 const OF_OTHER_WORKLOADS = /\b(watch\w*|lease\w*|lessor|keep ?alive|ttl|expire\w*|session|ephemeral)\b/;
 
+const OF_CONCURRENCY = /\b(lock|unlock|mu|mutex|atomic|go|chan|select|synchronized|volatile|spawn|await|notify)\b/;
+
+const OF_REQUESTS = /\b(raft|paxos|appl(y|ied)|index|log|revision|put|txn|transaction|kv)\b/;
+
 /** How much a word counts in the function's name, in its changed lines and in its path. Every topic counts a little. */
 const STRENGTHS = { name: 4, lines: 2, path: 1.5, any: 0.4 } as const;
 
@@ -43,13 +47,9 @@ const OTHER = 0.05;
 
 /** How likely each scenario is to run the function and to show a bug in it, by the words of its code. */
 export function promiseFor(changed: ChangedFunction): (scenario: string) => number {
-  const texts = { name: nameWordsOf(changed), lines: changed.words, path: pathWordsOf(changed) };
   const promises = new Map<string, number>();
   for (const { words, scenarios } of TOPICS) {
-    const strength = (['name', 'lines', 'path'] as const).reduce<number>(
-      (sum, where) => sum + (words.test(texts[where]) ? STRENGTHS[where] : 0),
-      STRENGTHS.any,
-    );
+    const strength = STRENGTHS.any + strengthOf(words, changed);
     for (const [rank, name] of scenarios.entries())
       promises.set(name, (promises.get(name) ?? 0) + strength / (1 + rank / 2));
   }
@@ -59,6 +59,25 @@ export function promiseFor(changed: ChangedFunction): (scenario: string) => numb
 /** Whether the function seems to serve watches, leases or locks. */
 export function servesOtherWorkloads(changed: ChangedFunction): boolean {
   return OF_OTHER_WORKLOADS.test(`${nameWordsOf(changed)} ${pathWordsOf(changed)}`);
+}
+
+/** Whether its changed lines take locks, or deal with other threads. */
+export function changesConcurrency({ words }: ChangedFunction): boolean {
+  return OF_CONCURRENCY.test(words);
+}
+
+/** From 0 to 1: how much its words suggest code that faults can break, and not flags, metrics or other edges of a server. */
+export function centralityOf(changed: ChangedFunction): number {
+  const all = [...TOPICS.map(({ words }) => words), OF_OTHER_WORKLOADS, OF_CONCURRENCY, OF_REQUESTS];
+  return Math.min(1, all.reduce((sum, words) => sum + strengthOf(words, changed), 0) / STRENGTHS.name);
+}
+
+function strengthOf(words: RegExp, changed: ChangedFunction): number {
+  const texts = { name: nameWordsOf(changed), lines: changed.words, path: pathWordsOf(changed) };
+  return (['name', 'lines', 'path'] as const).reduce(
+    (sum, where) => sum + (words.test(texts[where]) ? STRENGTHS[where] : 0),
+    0,
+  );
 }
 
 function nameWordsOf({ name }: ChangedFunction): string {

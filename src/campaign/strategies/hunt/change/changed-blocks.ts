@@ -38,6 +38,10 @@ const FUNCTION = /^func\b|\bfn \w/;
 const LOGGING =
   /^([\w.()]*\.)?(log|logger|lg|plog|LOG|LOGGER|tracing|zap)(\.|::)|^(\w+\.)*(debug|trace|info|notice|warn)f?!?\(/i;
 
+/** The name in a call, unless it is of Go's standard library or one that many types have. */
+const CALL =
+  /\b(?<!\b(fmt|context|errors|time|strings|bytes|sort|os|atomic)\.)(?!(Error|String|Logger|R?(Un)?[Ll]ock|new)\()\w+(?=\()/g;
+
 const LOGGING_WEIGHT = 0.1;
 
 /** A call this many lines from a changed one counts as near it. */
@@ -76,7 +80,7 @@ export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
     const words = new Set(wordsOf(telling.map(({ code }) => withoutTexts(code)).join(' ')).split(' '));
     const calls = [...telling.filter((line) => line.sign === '+' && (isOpen || line !== declaration)), ...near]
       .filter(({ code }) => !LOGGING.test(code))
-      .flatMap(({ code }) => withoutTexts(code).match(/\w+(?=\()/g) ?? []);
+      .flatMap(({ code }) => withoutTexts(code).match(CALL) ?? []);
     return {
       from,
       to,
