@@ -44,7 +44,9 @@ describe.skipIf(await lacksSupervisor())('the template', () => {
       // That bug is merged, and no night has seen it yet.
       commit('perror("journal")', 'perror("the journal")');
       const innocent = await service.run({ event: 'request', build: BUILD });
-      expect(innocent).toMatchObject(ended(['replay'], /Bugs: 1 new.*touches 1 function, of which 0 ran.*base commit also has \w+-/s));
+      expect(innocent).toMatchObject(
+        ended(['replay'], /Bugs: 1 new.*touches 1 function, of which 0 ran.*base commit also has \w+-/s),
+      );
 
       // The repository has a folder that is older than the bug.
       cpSync(join(ofBranch.published, 'bugs'), join(project.folder, 'bugs'), { recursive: true });

@@ -65,7 +65,10 @@ export function addHuntCommand(program: Command, session: Session): void {
       const catalogue = await loadPlugins(session);
       const system = findPlugin('system', systemName, catalogue.systems);
       requireCampaignPlugins(catalogue);
-      const change = flags.changedSince === undefined ? undefined : await readChange(flags.changedSince, (text) => session.note(text));
+      const change =
+        flags.changedSince === undefined
+          ? undefined
+          : await readChange(flags.changedSince, (text) => session.note(text));
       const { options, limits } = chosenSearch(command, HUNT_KIND, system, catalogue, change);
       const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
       const repeated = repeatedNight(flags.memoryOf, flags.results);

@@ -1,4 +1,5 @@
 import type { Steps } from '../../../core/contracts/scenario-steps.js';
+import type { Workload } from '../../../core/contracts/workload.js';
 import { Random } from '../../../core/kernel/random.js';
 import { CHANGE_EPISODE_SOURCE, type ChangedFunction } from '../../../results/store/change.js';
 import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
@@ -78,13 +79,16 @@ export class AimedRun {
     return { ...given, ...cluster, random, tried: (name) => this.sources.tried[name] ?? 0 };
   }
 
-  private needsWholeRun(changed: ChangedFunction, { reach, reached, tried, drawer }: AimContext): boolean {
+  private needsWholeRun(changed: ChangedFunction, { reach, reached, remembered, tried, drawer }: AimContext): boolean {
     const { workloads, givenOptions } = drawer.target;
     if (givenOptions.workload || givenOptions.nemeses || isRoutine(changed, reach)) return false;
     const turn = tried(turnsNameOf(changed));
     const own = reached.filter(({ functions }) => functions.includes(changed.name));
     if (own.length > 0 && own.every(({ options }) => countEpisodes(options) === 0)) return true;
-    if (workloads.every((each) => !each.onlyTogether || withFewKeys(drawer.target.plain(0), each))) return false;
+    const isToured = (each: Workload) => each.onlyTogether && !withFewKeys(drawer.target.plain(0), each);
+    if (!workloads.some(isToured)) return false;
+    const [earlier] = own.length === 0 ? remembered.episodesReaching([changed.name]) : [];
+    if (earlier) return turn % 2 === 0 && workloads.some((each) => each.name === earlier.workload && isToured(each));
     return servesOtherWorkloads(changed)
       ? turn % 2 === 0
       : changed.episodes === 0 && turn % TOUR_EVERY === TOUR_EVERY - 1;
@@ -93,11 +97,12 @@ export class AimedRun {
   /** A run of watches, leases or locks. These have no episodes. */
   private async wholeRunFor(changed: ChangedFunction, context: AimContext): Promise<Plan | undefined> {
     if (!this.needsWholeRun(changed, context)) return undefined;
-    const { possible, reached, tried, random } = context;
+    const { possible, reached, remembered, tried, random } = context;
     const { seed } = this.given;
-    const reaching = reached.flatMap(({ options, functions }) =>
-      functions.includes(changed.name) ? options.workload : [],
-    );
+    const reaching = [
+      ...reached.filter(({ functions }) => functions.includes(changed.name)).map(({ options }) => options),
+      ...remembered.episodesReaching([changed.name]),
+    ].map(({ workload }) => workload);
     const code = `${changed.name} ${changed.file}`.toLowerCase();
     const partOf = (name = ''): string => `${name}, at the change`;
     const [best] = (await tourOfWorkloads({ possible, seed }))

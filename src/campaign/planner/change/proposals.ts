@@ -2,13 +2,13 @@
 import { kill, type Steps } from '../../../core/contracts/scenario-steps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { AimedEpisode, ChangedFunction, ChangeReach } from '../../../results/store/change.js';
-import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
+import { countEpisodes, episodeNumbers, type RunOptions } from '../../../results/store/run-record.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { withFewRounds } from '../../drawing/draw-steps.js';
 import { type ClusterShape, isLeftOut, variantsOf } from '../../drawing/scenario-table.js';
 import { singleFaults } from '../episodes/combinations.js';
 import type { ProposedEpisode } from '../episodes/episode-source.js';
-import { loosened } from '../episodes/variations.js';
+import { episodeIn, type Remembered, stepsOf } from '../episodes/remembered.js';
 import { AIMS, type Aim, placesOf } from './aims.js';
 import { isRoutine } from './reach.js';
 import { centralityOf, changesConcurrency, promiseFor } from './topics.js';
@@ -19,8 +19,7 @@ export interface AimContext extends ClusterShape {
   readonly reach: ChangeReach;
   /** The episodes of this hunt that reached changed functions. */
   readonly reached: readonly AimedEpisode[];
-  /** The episodes of earlier hunts that reached this function. */
-  remembered(changed: ChangedFunction): readonly AimedProposal[];
+  readonly remembered: Remembered;
   tried(name: string): number;
 }
 
@@ -60,6 +59,9 @@ const LEAST_SHARE = 0.3;
 /** A function that has not run in this many of its turns may be out of the adapter's reach, and its turns become rarer. */
 const HOPEFUL_TURNS = 2;
 
+/** Puts the first turn of a function ahead of all others, if only the memory knows a way to it. */
+const REMEMBERED_FIRST = 4;
+
 /** Not every scenario suits a run, so this many are offered. */
 const OFFERED = 10;
 
@@ -82,11 +84,15 @@ export function dueFunctions({
     const hope = changed.episodes > 0 ? 1 : 1 / Math.max(1, turns + 2 - HOPEFUL_TURNS);
     const size = Math.min(1, changed.weight) * (1 + Math.log10(1 + changed.weight) / 2);
     const share = size * (LEAST_SHARE + (1 - LEAST_SHARE) * centralityOf(changed));
-    return ((turns === 0 && remembered(changed).length > 0 ? 2 : 1) * hope * share) / (1 + turns);
+    return ((turns === 0 && isOnlyRemembered(changed, remembered) ? REMEMBERED_FIRST : 1) * hope * share) / (1 + turns);
   };
   const all = [...reach.functions, ...allRoutineOf(reach)];
   const needs = new Map(all.map((each) => [each, needOf(each)]));
   return random.shuffle(all).sort((left, right) => (needs.get(right) ?? 0) - (needs.get(left) ?? 0));
+}
+
+function isOnlyRemembered({ name, episodes }: ChangedFunction, remembered: Remembered): boolean {
+  return episodes === 0 && remembered.episodesReaching([name]).length > 0;
 }
 
 /** Empty if no function is routine. */
@@ -113,19 +119,23 @@ export async function proposalsFor(changed: ChangedFunction, context: AimContext
   const { reach, random, possible, tried } = context;
   const leastTried = (all: readonly AimedProposal[]): AimedProposal[] =>
     all.toSorted((left, right) => tried(left.parts?.[0] ?? '') - tried(right.parts?.[0] ?? ''));
-  const remembered = leastTried(context.remembered(changed));
+  const remembered = context.remembered.episodesReaching([changed.name]).map((each) => ({
+    parts: [`${each.id} at the change`],
+    schedule: stepsOf(each),
+    like: { workload: each.workload },
+  }));
   const again = leastTried([...reachedBefore(changed, context), ...remembered]);
   const kind = isRoutine(changed, reach) ? 'routine' : changed.episodes > 0 || again.length > 0 ? 'rare' : 'unseen';
   const turn = tried(turnsNameOf(changed));
   const [usual, aim] = turnOf(changed, changed.name === ALL_ROUTINE ? 'allRoutine' : kind, turn);
-  const isRememberedDue = kind === 'rare' && turn === 0 && remembered.length > 0;
+  const isRememberedDue = turn === 0 && isOnlyRemembered(changed, context.remembered);
   const aimed = aim(placesOf(changed, kind === 'routine', random));
   const faults = (await possible.firstOf([aimed, aimed.slice(0, 1)])) ?? [];
   const extra = usual === 'varied' ? random.shuffle(await singleFaults(possible)).slice(0, 1) : [];
   const own = {
     again,
     varied: again.map((each) => ({ ...each, schedule: [...each.schedule, ...extra] })),
-    topic: isRememberedDue ? remembered : [],
+    topic: isRememberedDue ? leastTried(remembered) : [],
     alone: faults.length > 0 ? [{ schedule: [] }] : [],
   }[usual];
   return [...own, ...(await scenariosFor(changed, context))].map((each: AimedProposal) => ({
@@ -138,8 +148,8 @@ export async function proposalsFor(changed: ChangedFunction, context: AimContext
 function reachedBefore({ name }: ChangedFunction, { reached }: AimContext): AimedProposal[] {
   return reached.flatMap(({ options, functions }, index) => {
     if (!functions.includes(name) || countEpisodes(options) === 0) return [];
-    const { nemeses, nodes, workload, systemOptions } = options;
-    const steps = nemeses.filter((each) => 'duration' in each.options).map((each) => ({ ...loosened(each), nodes }));
+    const { nemeses, workload, systemOptions } = options;
+    const steps = stepsOf(episodeIn(options, episodeNumbers(options)[0] ?? 0));
     // The function may have run only as the nodes recovered from the data-loss check, which comes too late for an aim.
     const crashes = (some: Steps | typeof nemeses): boolean => some.some((each) => /^(kill|power)$/.test(each.name));
     const schedule = crashes(nemeses) && !crashes(steps) ? [...steps, RESTART] : steps;

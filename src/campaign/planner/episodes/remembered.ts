@@ -1,7 +1,7 @@
 import type { Range, ScenarioStep, Steps } from '../../../core/contracts/scenario-steps.js';
 import { hash53 } from '../../../core/kernel/hash.js';
 import { isFileOperation } from '../../../core/ports/file-operations.js';
-import { isChosenByAssay } from '../../../core/ports/functions.js';
+import { isChosenByAssay, listedPlacesOf } from '../../../core/ports/functions.js';
 import { EMPTY_MEMORY, type HuntMemory, type RememberedEpisode, triesOf } from '../../../results/store/hunt-memory.js';
 import { episodeOf, type RunOptions } from '../../../results/store/run-record.js';
 import { type EpisodeSources, sumOfSources } from '../../../results/store/sources.js';
@@ -89,7 +89,8 @@ export function episodeIn({ nemeses: all, nodes, workload }: RunOptions, number:
 
 /** Whether a run can play the episode on any later build. A function that it waits for by name may be gone there. */
 export function suitsAnyBuild({ nemeses }: RememberedEpisode): boolean {
-  const namesNoFunction = (at: unknown) => at === undefined || isChosenByAssay(at) || isFileOperation(String(at));
+  const namesNoFunction = (at: unknown) =>
+    at === undefined || (isChosenByAssay(at) && !listedPlacesOf(at)) || isFileOperation(String(at));
   return nemeses.length > 0 && nemeses.every(({ options }) => namesNoFunction(options.at));
 }
 

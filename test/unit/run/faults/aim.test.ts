@@ -18,7 +18,7 @@ function aimAt(functions: Pick<FunctionTracer, 'names' | 'next'>): EntryWaiter {
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],
     leader: () => undefined,
-    functions: functions as FunctionTracer,
+    functions: { limits: new Set(), ...functions } as FunctionTracer,
     load: undefined,
     signal: new AbortController().signal,
   });
@@ -63,4 +63,16 @@ it('about half of the waits for a rare place are for those that have run, howeve
   for (let wait = 0; wait < 60; wait++) await aim.next(waitingAt('rare'), random, () => 1e6);
   const ofRun = awaited.filter((places) => places.every((place) => known.indexOf(place) < 4));
   expect(ofRun.length).toSatisfy((waits) => waits > 18 && waits < 42);
+});
+
+it('a list of places takes each in turn, although every request passes them in one order', async () => {
+  const path = ['main.serve', 'main.serve#lock1', 'main.store'];
+  const aim = aimAt({
+    names: () => [...path, 'main.other'],
+    next: async ({ functions }) => ({ function: path.find((place) => functions.includes(place)) }) as PausedEntry,
+  });
+  const [nemesis, random, hit] = [waitingAt('any-of:store|serve|serve#lock1|gone'), new Random(1), [] as unknown[]];
+  while (hit.length < 9) hit.push((await aim.next(nemesis, random, () => 1e6))?.function);
+  expect(new Set(hit)).toEqual(new Set(path));
+  expect(() => aim.requireKnown(waitingAt('any-of:gone|lost'))).toThrow('waits for the function "gone"');
 });

@@ -59,7 +59,8 @@ export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
     for (const [line, chain] of chainsOf(side)) {
       const declaration = changed.has(line) ? chain.find(({ code }) => !CONTAINER.test(code)) : undefined;
       if (!declaration) continue;
-      const isOpen = declaration === chain[0] && declaration.indent > 0 && !FUNCTION.test(declaration.code);
+      const isInner = declaration.indent > 0 ? !FUNCTION.test(declaration.code) : CONTINUATION.test(declaration.code);
+      const isOpen = isInner && declaration === chain[0];
       if (declaration.sign === '-' && !isOpen) continue;
       const own = byDeclaration.get(declaration) ?? { isOpen, lines: [] };
       own.lines.push(line);
@@ -116,7 +117,9 @@ function withoutReformatted(all: readonly Line[]): Set<Line> {
     else if (stretches.at(-1)?.length) stretches.push([]);
   const codeOf = (lines: readonly Line[], wanted: string): string =>
     lines.map(({ sign, code }) => (sign === wanted ? code.replace(/\s/g, '') : '')).join('');
-  return new Set(stretches.filter((lines) => codeOf(lines, '+') !== codeOf(lines, '-')).flat());
+  const changed = stretches.filter((lines) => codeOf(lines, '+') !== codeOf(lines, '-')).flat();
+  // A diff that adds a function may begin with the closing brace of the one above.
+  return new Set(changed.filter(({ code }) => /\w/.test(code)));
 }
 
 /** For each line: the first lines of the statements that it lies in, from the outermost to its own. */
@@ -125,6 +128,8 @@ function chainsOf(side: readonly Line[]): [Line, readonly Line[]][] {
   return side.map((line) => {
     const continues = CONTINUATION.test(line.code) && chain.some(({ indent }) => indent === line.indent);
     chain = chain.filter(({ indent }) => indent < line.indent || (continues && indent === line.indent));
+    // It ends a statement whose beginning the hunk does not show.
+    if (!continues && CONTINUATION.test(line.code)) return [line, [...chain, line]];
     if (!continues) chain.push(line);
     return [line, chain];
   });
