@@ -18,7 +18,7 @@ function aimAt(functions: Pick<FunctionTracer, 'names' | 'next'>): EntryWaiter {
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],
     leader: () => undefined,
-    functions: { limits: new Set(), ...functions } as FunctionTracer,
+    functions: { ...(functions as FunctionTracer), limits: new Set() },
     load: undefined,
     signal: new AbortController().signal,
   });

@@ -45,7 +45,7 @@ const CALL =
 const LOGGING_WEIGHT = 0.1;
 
 /** A call this many lines from a changed one counts as near it. */
-const NEAR_LINES = 2;
+const NEAR_LINES = 3;
 
 const MOST = { words: 60, calls: 12, heading: 200 } as const;
 
