@@ -11,7 +11,7 @@ const [BUILD, BROKEN] = ['cc -g store.c -o store', 'cc missing.c'];
 const SYNC = 'if (fsync(journal)) stop();';
 
 const ended = (failed: readonly string[], text: RegExp) => ({ failed, log: expect.stringMatching(text) });
-const bugsOf = ({ published }: Pipeline): string[] => readdirSync(join(published, 'bugs'));
+const bugsOf = ({ published }: Pipeline): string[] => readdirSync(join(published, 'bugs')).sort();
 const nightsOf = ({ published }: Pipeline): unknown[] =>
   JSON.parse(readFileSync(join(published, 'bugs/nights.json'), 'utf8')).nights;
 
@@ -52,7 +52,7 @@ describe.skipIf(await lacksSupervisor())('the template', () => {
       cpSync(join(ofBranch.published, 'bugs'), join(project.folder, 'bugs'), { recursive: true });
       const found = await service.run({ event: 'night', build: BUILD });
       expect(found).toMatchObject(ended(['verdict'], /Bugs: 1 new/));
-      expect(bugsOf(found)).toHaveLength(2);
+      expect(bugsOf(found)).toEqual([expect.stringMatching(/^lost-write-/), 'memory.json', 'nights.json']);
 
       const saved = service.cache;
       const broken = await service.run({ event: 'night', build: BROKEN });
@@ -64,7 +64,7 @@ describe.skipIf(await lacksSupervisor())('the template', () => {
 
       const { cache } = service;
       const request = await service.run({ event: 'request', build: BUILD });
-      const name = bugsOf(found).find((each) => each !== 'nights.json');
+      const [name] = bugsOf(found);
       expect(request).toMatchObject(ended(['replay'], new RegExp(`open, known on the main branch: ${name}`)));
       expect(request.log).not.toContain('folder was lost');
       expect(service.cache).toBe(cache);
