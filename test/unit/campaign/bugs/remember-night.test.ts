@@ -110,6 +110,10 @@ describe("a hunt's memory", () => {
     expect(nights.progress.functions).toBe(2);
   });
 
+  it('names a function as stored memories do', () => {
+    expect(pointOfFunction('main.main')).toBe('63r3s');
+  });
+
   it('takes no episode that waits for a function by its name', () => {
     const suits = (at: string) =>
       suitsAnyBuild({ ...episodeWith('', []), nemeses: [{ name: 'kill', options: { at } }] });

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { openBugFolder } from '../../../../src/campaign/bugs/open-folder.js';
@@ -238,6 +238,15 @@ describe('nights of a server', () => {
     const { record } = await project.night({ runs: 3 });
     expect(record.sources?.bySource['open-leads']?.episodes).toBe(1);
     expect(project.memory.episodes.filter(({ lead }) => lead)).toEqual([]);
+  });
+
+  it('go on from a memory in format version 1, which nights of another build have written', async () => {
+    const project = await Project.of(ETCD);
+    copyFileSync(new URL('memory-format-1.json', import.meta.url), join(project.path, MEMORY_FILE));
+    const { nights: before } = project.memory;
+    const { record } = await project.night({ runs: 1 });
+    expect([record.hunt?.night?.warning, project.memory.nights]).toEqual([undefined, before + 1]);
+    expect(record.hunt?.classics?.earlier).toContain('a cut-off leader');
   });
 
   it('ignore a remembered episode whose nemesis or options this version lacks', async () => {
