@@ -198,7 +198,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
           changes,
           ...wrap(describeAllNights(record) ?? '', SCREEN.columns).split('\n'),
-          ...aim,
+          ...aim.flatMap((line) => wrap(line, SCREEN.columns).split('\n')),
         ]),
         urgent: texts([
           !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,

@@ -115,6 +115,8 @@ export const huntStateSchema = z.object({
   /** With `--changed-since`: which changed functions ran, and the episodes that reached the rare ones. */
   changed: changeReachSchema.optional(),
   reachedChange: z.array(aimedEpisodeSchema).optional(),
+  /** Where runs have no episodes: how many were aimed at each of these functions, and with each scenario. */
+  aimed: z.record(z.string(), natural).optional(),
   /** False if no checker read the nodes' traces. */
   traces: z.boolean().optional(),
   /** Number of the last finished run, even if another shard made it. */

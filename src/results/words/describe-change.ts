@@ -1,4 +1,5 @@
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { splitFunctionName } from '../../core/ports/function-names.js';
 import { shortName } from '../../core/ports/functions.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { CHANGE_REACHES, type ChangedFunction } from '../store/change.js';
@@ -12,6 +13,9 @@ const TITLES: Readonly<Record<ChangedFunction['reach'], string>> = {
 };
 
 const MOST_FILES = 3;
+
+/** Nobody expects the nodes to run these. */
+const OF_TESTS = /(^|\/)tests?\/|_tests?\.\w+$/;
 
 export interface ChangeDescription {
   /** One or two sentences. */
@@ -30,7 +34,9 @@ export function describeChange({ search, hunt }: CampaignRecord): ChangeDescript
   const asUsual = (why: string) => ({ summary: `${why}, so the hunt was not aimed.`, groups: [] });
   if (!hunt?.changed) return asUsual('Assay saw no functions of these nodes');
   const { functions } = hunt.changed;
-  const others = files.map(({ path }) => path).filter((path) => functions.every(({ file }) => file !== path));
+  const others = files
+    .map(({ path }) => path)
+    .filter((path) => !OF_TESTS.test(path) && functions.every(({ file }) => file !== path));
   const named = [
     ...others.slice(0, MOST_FILES),
     ...(others.length > MOST_FILES ? [count(others.length - MOST_FILES, 'other file')] : []),
@@ -50,9 +56,14 @@ export function describeChange({ search, hunt }: CampaignRecord): ChangeDescript
 export function changeLines(record: CampaignRecord, most: number): string[] {
   const { summary, groups = [], unmatched } = describeChange(record) ?? {};
   const lists = groups.map(({ title, functions }) => {
-    const names = functions.slice(0, most).map(({ name }) => shortName(name));
+    const names = functions.slice(0, most).map(({ name }) => briefName(name));
     const more = functions.length > most ? ` and ${grouped(functions.length - most)} more` : '';
     return `${title}: ${names.join(', ')}${more}.`;
   });
   return [summary, ...lists, unmatched].filter((line) => line !== undefined);
+}
+
+/** Rust and C++ have long paths and arguments of templates. The type and the function are enough in a list. */
+function briefName(name: string): string {
+  return name.includes('::') ? (splitFunctionName(name)[0]?.slice(-2).join('::') ?? name) : shortName(name);
 }

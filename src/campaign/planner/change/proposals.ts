@@ -56,6 +56,9 @@ const ALL_ROUTINE = 'all routine functions';
 /** The share of a function whose words suggest nothing, relative to that of a central one. */
 const LEAST_SHARE = 0.3;
 
+/** The share of a function that the turns of all others run too. */
+const ROUTINE_SHARE = 0.7;
+
 /** A function that has not run in this many of its turns may be out of the adapter's reach, and its turns become rarer. */
 const HOPEFUL_TURNS = 2;
 
@@ -83,7 +86,8 @@ export function dueFunctions({
     const turns = tried(turnsNameOf(changed));
     const hope = changed.episodes > 0 ? 1 : 1 / Math.max(1, turns + 2 - HOPEFUL_TURNS);
     const size = Math.min(1, changed.weight) * (1 + Math.log10(1 + changed.weight) / 2);
-    const share = size * (LEAST_SHARE + (1 - LEAST_SHARE) * centralityOf(changed));
+    const isServed = changed.name !== ALL_ROUTINE && isRoutine(changed, reach);
+    const share = (isServed ? ROUTINE_SHARE : 1) * size * (LEAST_SHARE + (1 - LEAST_SHARE) * centralityOf(changed));
     return ((turns === 0 && isOnlyRemembered(changed, remembered) ? REMEMBERED_FIRST : 1) * hope * share) / (1 + turns);
   };
   const all = [...reach.functions, ...allRoutineOf(reach)];
@@ -145,9 +149,9 @@ export async function proposalsFor(changed: ChangedFunction, context: AimContext
   }));
 }
 
-function reachedBefore({ name }: ChangedFunction, { reached }: AimContext): AimedProposal[] {
+function reachedBefore({ name }: ChangedFunction, { reached, has }: AimContext): AimedProposal[] {
   return reached.flatMap(({ options, functions }, index) => {
-    if (!functions.includes(name) || countEpisodes(options) === 0) return [];
+    if (!functions.includes(name) || (has('episodes') && countEpisodes(options) === 0)) return [];
     const { nemeses, workload, systemOptions } = options;
     const steps = stepsOf(episodeIn(options, episodeNumbers(options)[0] ?? 0));
     // The function may have run only as the nodes recovered from the data-loss check, which comes too late for an aim.

@@ -68,8 +68,10 @@ export function changesConcurrency({ words }: ChangedFunction): boolean {
 
 /** From 0 to 1: how much its words suggest code that faults can break, and not flags, metrics or other edges of a server. */
 export function centralityOf(changed: ChangedFunction): number {
-  const all = [...TOPICS.map(({ words }) => words), OF_OTHER_WORKLOADS, OF_CONCURRENCY, OF_REQUESTS];
-  return Math.min(1, all.reduce((sum, words) => sum + strengthOf(words, changed), 0) / STRENGTHS.name);
+  const all = [...TOPICS.map(({ words }) => words), OF_OTHER_WORKLOADS, OF_CONCURRENCY];
+  const strength = all.reduce((sum, words) => sum + strengthOf(words, changed), 0);
+  // In a library for consensus, every name has such a word.
+  return Math.min(1, (strength + Math.min(STRENGTHS.path, strengthOf(OF_REQUESTS, changed))) / STRENGTHS.name);
 }
 
 function strengthOf(words: RegExp, changed: ChangedFunction): number {

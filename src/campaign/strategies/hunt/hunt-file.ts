@@ -20,6 +20,7 @@ export const huntFileSchema = searchFileSchema.extend({
     avoided: true,
     night: true,
     reachedChange: true,
+    aimed: true,
   }).shape,
   /** Absent if the backend is the simulator. */
   backend: z.string().optional(),

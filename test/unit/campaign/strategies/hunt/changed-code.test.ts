@@ -11,7 +11,12 @@ import { renderCampaignHtml } from '../../../../../src/results/report/campaign-h
 import { renderSummary } from '../../../../../src/results/report/summary-markdown.js';
 import { EMPTY_MEMORY } from '../../../../../src/results/store/hunt-memory.js';
 import { emptyNightLog } from '../../../../../src/results/store/night-log.js';
-import { episodeNumbers, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
+import {
+  countEpisodes,
+  episodeNumbers,
+  episodeOf,
+  type RunOptions,
+} from '../../../../../src/results/store/run-record.js';
 import { changeLines } from '../../../../../src/results/words/describe-change.js';
 import { hasTestedLittle } from '../../../../../src/results/words/describe-result.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -36,7 +41,9 @@ const ETCD: SearchOptions = {
 
 const needs = (nemesis: string) => (faults: Nemeses) => faults.some(({ name }) => name === nemesis);
 const episodesOf = (run: RunOptions): Nemeses[] =>
-  episodeNumbers(run).map((episode) => run.nemeses.filter((each) => episodeOf(each) === episode));
+  (countEpisodes(run) > 0 ? episodeNumbers(run) : [0]).map((episode) =>
+    run.nemeses.filter((each) => episodeOf(each) === episode),
+  );
 const faultsAt = (place: string, episodes: readonly Nemeses[]): Set<string> =>
   new Set(episodes.flat().flatMap(({ name, options }) => (listedPlacesOf(options.at)?.includes(place) ? name : [])));
 
@@ -118,6 +125,13 @@ it('a hunt first plays the remembered episode that has reached a changed functio
   const repeated = { ...emptyNightLog(), memory: { ...EMPTY_MEMORY, nights: 1, episodes: [episode] } };
   const { aimed } = await hunted({ 'raft.appendEntry': () => true, 'main.odd': needs('clock') }, { runs: 2, repeated });
   expect(aimed[0]?.[0]?.name).toBe('clock');
+});
+
+it('a hunt without episodes aims before its standard scenarios', async () => {
+  const options = { ...ETCD, system: 'raft' };
+  const { record, aimed } = await hunted({ 'raft.applyConfChange': needs('membership') }, { runs: 4 }, options);
+  expect(aimed.filter(needs('membership'))).toHaveLength(3);
+  expect(record.hunt?.changed?.functions).toMatchObject([{ reach: 'faults', episodes: 3 }]);
 });
 
 it.each([
