@@ -3,10 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { CampaignEnvironment } from '../../src/campaign/runs/environment.js';
+import type { RunRequest } from '../../src/campaign/runs/run-request.js';
+import { certify } from '../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../src/campaign/strategies/certify/options.js';
 import type { CampaignRecord } from '../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import { type Catalogue, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
+import { imaginaryPool } from './campaign-runs.js';
 
 /** A campaign of four short runs: without faults, with `kill`, with `pause`, and with both. */
 export const SMALL: CertifyOptions = {
@@ -43,6 +46,17 @@ export async function smallEnvironment(overrides: Partial<CampaignEnvironment> =
     signal: new AbortController().signal,
     ...overrides,
   };
+}
+
+/** The runs that a certification asks for, if each is valid. None is performed. */
+export async function requestsOf(options: CertifyOptions, catalogue: Catalogue): Promise<RunRequest[]> {
+  const requests: RunRequest[] = [];
+  const pool = imaginaryPool(1, (_, request) => {
+    requests.push(request);
+    return 'valid';
+  });
+  await certify(options, await smallEnvironment({ catalogue, pool }));
+  return requests;
 }
 
 /**

@@ -124,14 +124,6 @@ export class RunDrawer {
     return withEpisodes(drawer.run, episodes, possible);
   }
 
-  /** The variants of the table that a certification of this cluster plays one after the other. */
-  async certified(seed: number): Promise<Steps[]> {
-    const cluster = await this.clusterOf(this.target.plain(seed));
-    return this.table
-      .filter(({ isCertified }) => isCertified && cluster.has('reference'))
-      .flatMap((scenario) => variantsOf(scenario, cluster, new Random(seed)));
-  }
-
   /** A run with this schedule. If that is impossible, a run with any other. */
   async drawWith(schedule: Steps, seed: number): Promise<RunOptions> {
     const isPossible = await (await this.possible()).firstOf([schedule]);

@@ -126,14 +126,14 @@ export class RunFeasibility {
     without = this.target.givenOptions.without ?? [],
   ): Promise<RunOptions | undefined> {
     const { system, catalogue } = this.target;
-    const { nemeses: chosen } = this.target.givenOptions;
+    const { nemeses: chosen, fixed } = this.target.givenOptions;
     const { mostFaulty: _earlier, ...aimed } = withChosenOnly(given, chosen, (run) =>
       this.target.hasNoLeader(run) ? withoutLeader(run, catalogue) : run,
     );
     try {
       const mostFaulty = this.target.mostFaulty(aimed);
       const run = { ...aimed, ...(mostFaulty !== undefined && { mostFaulty }) };
-      const { systemOptions, nemeses, traits } = await planRun(run, catalogue);
+      const { systemOptions, nemeses, traits } = await planRun({ ...run, ...fixed }, catalogue);
       const intolerable = this.intolerable(systemOptions);
       if (intolerable === 'any') return undefined;
       const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};

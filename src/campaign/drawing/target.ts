@@ -20,6 +20,8 @@ import type { DrawRanges } from './draw-ranges.js';
 export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'> {
   /** Whether each run has many episodes, because its start is costly. Default: false. */
   readonly episodes?: boolean;
+  /** Options that will replace the drawn ones. A run is drawn again if it is impossible with them. Default: none. */
+  readonly fixed?: Partial<RunOptions>;
 }
 
 export function systemAndBackendOf(

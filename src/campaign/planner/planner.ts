@@ -86,24 +86,27 @@ export class Planner {
 
   /** One for each run. They end only if the cluster does not start, or the time is up before it is measured. */
   async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {
-    const { cluster } = this;
-    const { state, environment, options, overlap, episodes } = this.search;
+    const { state, options, overlap } = this.search;
     const { ends = [0] } = state;
-    for (let number = state.lastRun + 1; this.mayGoOn(); number++) {
-      if (cluster.awaitsPace?.(number)) {
-        yield 'wait';
-        if (!environment.budget.hasTime() || !this.mayGoOn() || !(await cluster.measure?.(peek))) return;
-      }
+    for (let number = state.lastRun + 1; ; number++) {
+      const unit = yield* this.turn({ number, seed: hash32(`run ${number}`, options.seed) }, peek);
+      if (!unit) return;
       const share = (number - 1) % overlap.shares;
       const isMade = number <= (ends[share % ends.length] ?? 0);
-      const unit = this.unitOf({ number, seed: hash32(`run ${number}`, options.seed) });
-      yield {
-        ...unit,
-        ...(isMade && { propose: () => undefined }),
-        share,
-        isReady: () => episodes?.isReady(number) ?? true,
-      };
+      yield { ...unit, ...(isMade && { propose: () => undefined }), share };
     }
+  }
+
+  /** One of them, for a campaign that numbers its turns itself. Waits for the cluster's pace, if the run needs that. */
+  async *turn(turn: Turn, peek: PreviewRun): AsyncGenerator<'wait', WorkUnit | undefined> {
+    const { cluster } = this;
+    const { environment, episodes } = this.search;
+    if (!this.mayGoOn()) return undefined;
+    if (cluster.awaitsPace?.(turn.number)) {
+      yield 'wait';
+      if (!environment.budget.hasTime() || !this.mayGoOn() || !(await cluster.measure?.(peek))) return undefined;
+    }
+    return { ...this.unitOf(turn), isReady: () => episodes?.isReady(turn.number) ?? true };
   }
 
   private mayGoOn(): boolean {

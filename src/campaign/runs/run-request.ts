@@ -85,6 +85,6 @@ export interface RunRequest {
   readonly observes?: 'situations' | 'moments' | 'calibration' | 'runEvents';
   /** With `runEvents`: the failure that the run is a try of. */
   readonly tries?: FailureId | undefined;
-  /** With `situations`: whether the run's first episodes also give a calibration. Default: false. */
+  /** Whether the run measures the cluster. With `situations`, its first episodes then give a calibration. Default: false. */
   readonly measures?: boolean | undefined;
 }

@@ -249,16 +249,14 @@ export const campaignPlanSchema = z.object({
     campaignRunSchema
       .pick({ title: true, workload: true, nemesis: true, backend: true, seed: true })
       // `calibrated` marks a run whose times are set only after the server has been measured. Its `nemesis` is a
-      // description of its faults.
+      // description of its faults. A `varied` run is drawn when its turn comes.
       .extend({ varied: z.boolean().optional(), calibrated: z.boolean().optional() }),
   ),
   /** Kinds of fault that the runs on each backend inject. */
   faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
-  /** Whether `quick` has fewer and lighter long runs. Absent in records of older versions, which resume with all. */
-  trimmed: z.boolean().optional(),
   /**
    * For a server in the simulator: the evidence that is gathered in episodes, by runs that are not in `runs`. `nemeses`
-   * are the user's own. Absent in records of older versions, which resume with their planned runs.
+   * are the user's own. Absent in records of older versions.
    */
   needs: z
     .object({

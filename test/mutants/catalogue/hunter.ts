@@ -6,8 +6,7 @@ import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js'
 import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../src/campaign/runs/run-summary.js';
 import { shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
-import type { CampaignStep } from '../../../src/campaign/strategies/certify/campaign-step.js';
-import { isVariedRun, planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import type { ProfileName } from '../../../src/campaign/strategies/certify/profiles.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
@@ -117,13 +116,20 @@ export class Hunter {
       if (effort.kill || effort.cpuS >= budgetS) stop.abort();
       return run;
     };
-    if (search.profile) {
-      for (const step of (await this.stepsOf(search, search.profile)).slice(0, mostRuns))
-        if (!stop.signal.aborted) await perform({ ...step, traces });
-      return effort;
-    }
     const pool = { width: () => 1, perform, async close() {} };
     const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
+    if (search.profile) {
+      const { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs } = RUN_DEFAULTS;
+      const load = { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs, drawnLoad: LOAD_OPTIONS };
+      const given = { ...load, system, systemOptions: options, seed, profile: search.profile, backends: ['sim'] };
+      // A certification lists a failed run by its folder, and these runs have none.
+      const listing = async (request: RunRequest): Promise<RunSummary> => {
+        const run = await perform({ ...request, traces });
+        return run.verdict === 'invalid' ? summaryOfUnstarted(request, run.headline, true) : run;
+      };
+      await withStore((store) => certify(given, { ...environment, store, pool: { ...pool, perform: listing } }));
+      return effort;
+    }
     const table = BUILT_IN_SCENARIOS.filter(({ name }) => !withoutScenarios.includes(name));
     const { setting } = search;
     const givenOptions = { ...setting, system, systemOptions: { ...setting?.systemOptions, ...options }, seed, traces };
@@ -151,15 +157,6 @@ export class Hunter {
 
   close(): Promise<void> {
     return this.pool.close();
-  }
-
-  /** The runs of `assay certify --backend sim`, in its order. */
-  private async stepsOf({ system, options, seed }: Search, profile: ProfileName): Promise<CampaignStep[]> {
-    const { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs } = RUN_DEFAULTS;
-    const load = { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs, drawnLoad: LOAD_OPTIONS };
-    const given = { ...load, system, systemOptions: options, seed, profile, backends: ['sim'] };
-    const { steps } = await planCampaign(given, this.catalogue);
-    return [...new Set([...steps.filter(isVariedRun), ...steps])];
   }
 
   /** Repeats an invalid run twice: once without traces, and once without the options that enable the bug. */

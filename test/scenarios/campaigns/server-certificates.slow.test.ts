@@ -81,8 +81,8 @@ beforeEach(() => {
   return () => void vi.unstubAllEnvs();
 });
 
-/** A run after the opening and those for missing evidence, which count in the numbers of the titles too. */
-const DRAWN_RUN = 'run 7 of episodes (sim)';
+/** A run after the opening and those for missing evidence. */
+const DRAWN_RUN = 'run 4 of episodes (sim)';
 
 describe('a certification of a server in the simulator', () => {
   it('gives every run the start timeout of the user', async () => {
@@ -99,6 +99,8 @@ describe('a certification of a server in the simulator', () => {
     expect(requests.filter(({ options }) => countEpisodes(options) > 0).every(({ options }) => options.audits)).toBe(
       true,
     );
+    const numbers = requests.flatMap(({ title }) => /^run (\d+)/.exec(title)?.[1] ?? []).map(Number);
+    expect(numbers).toEqual(numbers.map((_, index) => index + 1));
     const wide = await certified({ width: 4 });
     expect(wide.requests.map(({ options }) => options)).toEqual(requests.map(({ options }) => options));
   });

@@ -1,11 +1,9 @@
 import { etcd } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { matrixCellOf } from '../../../src/campaign/runs/run-summary.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';
-import type { CampaignPlan } from '../../../src/results/store/campaign-record.js';
 import { type Catalogue, findSystem } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
@@ -71,13 +69,9 @@ describe('an adapter with the offers', () => {
     expect(new Set(runs.map(({ workloadOptions }) => workloadOptions.large))).toEqual(new Set([ALL.large, undefined]));
   });
 
-  it('gets both in a certification, unless that began without them', async () => {
+  it('gets both in a certification', async () => {
     const options = { ...SMALL, system, variedRuns: 0 };
     expect((await planCampaign(options, catalogueWith())).steps[0]?.options.workloadOptions).toEqual(ALL);
-    const { steps, faults, trimmed } = await planCampaign(options, OLDER);
-    const runs = steps.map((step) => matrixCellOf(step.options, step.title));
-    const resumed = await planCampaign(options, catalogueWith(), { options, runs, faults, trimmed } as CampaignPlan);
-    expect(resumed.steps).toEqual(steps);
   });
 });
 

@@ -19,7 +19,7 @@ import { createLivenessChecks } from '../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
-import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { requestsOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const all = await loadCatalogue(undefined);
 /** The process backend, declared to support clock jumps even on a machine without a compiler. */
@@ -77,8 +77,10 @@ describe('faults that a correct node need not survive', () => {
 });
 
 describe('a certification of programs', () => {
-  const planned = (more: Partial<CertifyOptions>) =>
-    planCampaign({ ...SMALL, ...NODE, backends: ['process'], variedRuns: undefined, ...more }, catalogue);
+  async function planned(more: Partial<CertifyOptions>) {
+    const options = { ...SMALL, ...NODE, backends: ['process'], variedRuns: undefined, ...more };
+    return { ...(await planCampaign(options, catalogue)), steps: await requestsOf(options, catalogue) };
+  }
 
   it('kills only durable nodes, and otherwise says first that it did not', async () => {
     const [plain, durable] = [await planned({}), await planned(withOptions({ durable: true }))];
@@ -90,7 +92,8 @@ describe('a certification of programs', () => {
 
   it('gives the chosen workload to every run and to its command', async () => {
     const { steps, command } = await planned({ onlyWorkload: { name: 'broadcast', options: { rest: '3s' } } });
-    expect(steps).toMatchObject(
+    // Imagined runs lack some faults, so the campaign adds runs after these.
+    expect(steps.slice(0, 14)).toMatchObject(
       Array(14).fill({ options: { workload: 'broadcast', workloadOptions: { rest: '3s' } } }),
     );
     expect(command).toContain('--workload broadcast:rest=3s');

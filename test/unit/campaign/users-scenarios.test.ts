@@ -17,7 +17,7 @@ import {
 import { loadNamedPlugins } from '../../../src/run/catalogue/named-plugins.js';
 import { imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { folderWith } from '../../support/plugin-folder.js';
-import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { requestsOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const IMPORTS = "import { defineScenario, inOrder, kill, packet, stall, step } from 'assay/plugin';";
 const source = (fields: string, name = 'mine') =>
@@ -124,11 +124,11 @@ describe('a hunt', () => {
 
 describe('a certification', () => {
   const planned = async (options: Partial<CertifyOptions>) => {
-    const { steps, leftOut, command } = await planCampaign(
-      { ...SMALL, variedRuns: 1, ...options },
-      await loaded(MARKED),
-    );
-    const titles = steps.filter((step) => isMarked(step.options)).map(({ title }) => title);
+    const [given, catalogue] = [{ ...SMALL, variedRuns: 1, ...options }, await loaded(MARKED)];
+    const { leftOut, command } = await planCampaign(given, catalogue);
+    const titles = (await requestsOf(given, catalogue))
+      .filter((run) => isMarked(run.options))
+      .map(({ title }) => title);
     return { titles, command, leftOut: leftOut.filter((text) => text.includes('mine')) };
   };
 

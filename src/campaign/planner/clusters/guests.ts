@@ -19,7 +19,7 @@ export async function guestCluster(hunt: HuntContext): Promise<HuntedCluster> {
   scaleRunsToTiming(hunt, signal.aborted ? state.timing : measured.timing);
   const sizes = new RunShortener(budget);
   sizes.learn(measured.cost);
-  const failing = measured.failing ? [{ options: measured.failing }] : [];
+  const failing = measured.failing ? [{ options: measured.failing, measures: true }] : [];
   return {
     overlap: overlapForFewRuns(hunt.shards),
     strategy: { measuredMs: budget.spentMs() - fromMs, runsPerTurn: 1 + CONTINUATIONS.length },

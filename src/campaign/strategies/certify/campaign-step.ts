@@ -1,8 +1,8 @@
+import type { Scenario } from '../../../core/contracts/scenario.js';
 import type { System } from '../../../core/contracts/system.js';
 import { isConcurrentRealTime, traitsByName } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { Calibration } from '../../../results/store/calibration.js';
-import type { CampaignPlan } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findWorkload } from '../../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
@@ -23,7 +23,12 @@ export interface CampaignStep extends RunRequest {
    * returns the options for a given calibration.
    */
   readonly paced?: { readonly label: string; optionsFor(calibration: Calibration): RunOptions };
+  /** Only for randomized runs. Their `options` stand in for those that are drawn when their turn comes. */
+  readonly drawn?: Drawn | undefined;
 }
+
+/** One of the planner's turns, or a user's scenario with a run that suits a cluster of unknown pace. */
+export type Drawn = { readonly number: number } | { readonly scenario: Scenario; readonly unmeasured: RunOptions };
 
 /** @param label the run's faults, for its title. Default: its nemeses */
 export function stepFor(
@@ -77,19 +82,12 @@ function optionsOf(
   };
 }
 
-/**
- * Turns on the optional parts of the step's workload. A step that needs the whole machine gets no costly part.
- *
- * @param earlier the plan of a campaign that is resumed. A step that it has without these parts stays so.
- */
+/** Turns on the optional parts of the step's workload. A step that needs the whole machine gets no costly part. */
 export function withOfferedOptions(
   step: CampaignStep,
   { system, catalogue }: { readonly system: System; readonly catalogue: Catalogue },
-  earlier?: CampaignPlan,
 ): CampaignStep {
   const { options, paced, alone } = step;
-  const plain = pluginArgument(options.workload, options.workloadOptions);
-  if (earlier?.runs.some(({ title, workload }) => title === step.title && workload === plain)) return step;
   const workload = findWorkload(system, options.workload, catalogue);
   const offered = offeredOptions(workload, system, ({ share = 1 }) => share === 1 || !alone);
   const added = (run: RunOptions): RunOptions => ({ ...run, workloadOptions: { ...offered, ...run.workloadOptions } });

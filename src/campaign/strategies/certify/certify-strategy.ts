@@ -14,14 +14,16 @@ import { coverageOfRun, mergeCoverage } from '../../runs/campaign-coverage.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import { isRepeatedByResume, type RunSummary } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
-import type { CampaignStep } from './campaign-step.js';
+import type { CampaignStep, Drawn } from './campaign-step.js';
 import { CERTIFICATION_RULES } from './conclude-campaign.js';
+import { searchWith } from './drawn-runs.js';
 import { CertificationForecast } from './forecast.js';
 import { EpisodeGathering } from './gather-episodes.js';
 import { nextForEvidence } from './more-evidence.js';
 import { hasNewViolation, isNothingMissing, missingEvidenceOf } from './needs.js';
 import { isVariedRun, type PlannedCampaign } from './plan-campaign.js';
 import { VARIED_RUN_COUNTS } from './profiles.js';
+import { RandomizedRuns } from './randomized-runs.js';
 import { FAULT_PAIRS_LABEL, restartsTooSlowly } from './server-runs.js';
 import { userOverridesIn } from './server-steps.js';
 
@@ -35,6 +37,7 @@ export class CertifyStrategy implements Strategy {
   /** Whether a run on servers is in progress in the background. */
   private isOnServers = false;
   private readonly gathering: EpisodeGathering | undefined;
+  private randomized: RandomizedRuns | undefined;
   readonly forecast: CertificationForecast;
   readonly ahead: number;
 
@@ -78,10 +81,6 @@ export class CertifyStrategy implements Strategy {
 
   async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {
     if (this.gathering) yield* this.gathering.turns(peek);
-    yield* this.plannedTurns();
-  }
-
-  private *plannedTurns(): Generator<WorkUnit | 'wait'> {
     const { record, steps } = this;
     const made = finishedRunTitles(record);
     const noTime = record.budget?.leftOut;
@@ -99,7 +98,9 @@ export class CertifyStrategy implements Strategy {
         continue;
       }
       if (step.paced?.label === FAULT_PAIRS_LABEL) this.notePairsLeftOut(step);
-      const turn = this.turnOf(this.paced(step), () => noTime?.push(step.title));
+      const unit = step.drawn ? yield* this.drawn(step, step.drawn, peek) : unitOf(this.paced(step));
+      if (!unit) continue;
+      const turn = this.turnOf(step, unit, () => noTime?.push(step.title));
       yield isInBackground ? this.inBackground(turn) : turn;
       // With a budget, repeat an inconclusive run right away. After the last planned run, no time may be left.
       if (noTime) yield* this.forEvidence(false);
@@ -133,6 +134,22 @@ export class CertifyStrategy implements Strategy {
       turn.learn(runs);
     };
     return { ...turn, learn, isInBackground: true };
+  }
+
+  private async *drawn(
+    step: CampaignStep,
+    drawn: Drawn,
+    peek: PreviewRun,
+  ): AsyncGenerator<'wait', WorkUnit | undefined> {
+    const { record, planned, environment } = this;
+    if (!planned.drawers) return undefined;
+    const { builtIn, ofUser } = planned.drawers;
+    this.randomized ??= await RandomizedRuns.begin(
+      searchWith(builtIn, { seed: record.seed }, environment),
+      ofUser,
+      record,
+    );
+    return yield* this.randomized.turnFor(step, drawn, peek);
   }
 
   /** Measures the server before its first run. A resumed campaign keeps its figures. */
@@ -177,24 +194,27 @@ export class CertifyStrategy implements Strategy {
    */
   private *forEvidence(isAllMade: boolean): Generator<WorkUnit | 'wait'> {
     const { record, planned } = this;
-    const steps = this.steps.map((step) => this.paced(step));
+    const steps = this.steps.filter(({ drawn }) => !drawn).map((step) => this.paced(step));
     const isUnmeasured = steps.some(({ paced }) => paced) && record.calibration === undefined;
     const faults: CampaignPlan['faults'] = isAllMade && !record.shard && !isUnmeasured ? planned.faults : [];
     for (let hasTime = true; hasTime; ) {
       const step = nextForEvidence(steps, faults, record, planned.catalogue);
       if (step === undefined) return;
-      yield this.turnOf(step, () => {
+      yield this.turnOf(step, unitOf(step), () => {
         hasTime = false;
       });
       yield 'wait';
     }
   }
 
-  private turnOf({ repetition: _, paced: __, ...request }: CampaignStep, leaveOut: () => void): WorkUnit {
+  private turnOf(step: CampaignStep, { propose, learn }: WorkUnit, leaveOut: () => void): WorkUnit {
     return {
-      propose: proposeOneRun(() => request),
+      propose,
       leaveOut,
-      learn: ([run]) => run && this.learn(run, isVariedRun(request)),
+      learn: (runs) => {
+        learn(runs);
+        if (runs[0]) this.learn(runs[0], isVariedRun(step));
+      },
     };
   }
 
@@ -227,6 +247,10 @@ export class CertifyStrategy implements Strategy {
     const isBrief = wasVaried && run.verdict === 'invalid' && cause.shortest.runId !== runId;
     if (isBrief) folder.write(REPORT_FILE, renderBriefHtml(run.record));
   }
+}
+
+function unitOf({ repetition: _, paced: __, ...request }: CampaignStep): WorkUnit {
+  return { propose: proposeOneRun(() => request), learn() {} };
 }
 
 /**

@@ -12,13 +12,13 @@ import { resumedBuild } from '../../certificate/one-build.js';
 import { requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
 import type { CampaignEnvironment, StoredCampaign } from '../../runs/environment.js';
-import { matrixCellOf } from '../../runs/run-summary.js';
+import { isInterrupted, matrixCellOf } from '../../runs/run-summary.js';
 import { withBudget } from '../../runs/time-budget.js';
 import { CertifyStrategy } from './certify-strategy.js';
 import { usersPluginsIn } from './chosen-plugins.js';
 import { unfiredScenarioNote, unfiredScenarios } from './needs.js';
 import type { CertifyOptions } from './options.js';
-import { isVariedRun, type PlannedCampaign, planCampaign } from './plan-campaign.js';
+import { type PlannedCampaign, planCampaign } from './plan-campaign.js';
 
 export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 'onFailure'>;
 
@@ -35,7 +35,7 @@ export async function certify(
   const environment = withBudget(unstarted);
   const { store, shard } = environment;
   requireJobs(environment);
-  const planned = await planCampaign(given, environment.catalogue, undefined, environment);
+  const planned = await planCampaign(given, environment.catalogue);
   const { options, steps, command, words, usersPlugins, catalogue } = planned;
   if (shard && shard.of > steps.length && !planned.needs) {
     throw new AssayError(
@@ -68,7 +68,8 @@ export async function certify(
 
 /**
  * Continues a campaign that was interrupted or that had too little time, with its own options. Runs that the harness did
- * not complete are repeated, unless they found a violation.
+ * not complete are repeated, unless they found a violation. If this version of Assay needs other runs for the profile,
+ * the campaign takes the new plan, and keeps the runs that it has made.
  *
  * @param name the campaign's id, the beginning of an id, its folder, or `latest`
  * @throws AssayError if there is no such campaign, if nothing is left to do, or if the program or the plugins have changed since
@@ -83,50 +84,42 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     const all = await catalogueFor(folder.id, record.usersPlugins, given.catalogue);
     // Fall back to defaults, because the records of older versions lack these two options.
     const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
-    const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan, given);
+    const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all);
     const parts = await buildOfCampaign(planned.options, planned.catalogue);
     const build = await resumedBuild(record, parts, dirname(folder.path), planned.catalogue);
     const now = planOf(planned);
-    if (fixedPartOf(now) !== fixedPartOf(plan)) {
-      throw new AssayError(
-        'unsupported',
-        `${folder.id} cannot continue: Assay or its plugins have changed, and would plan different runs`,
-        `Begin again: ${command}`,
-      );
-    }
-    const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
+    const isReplanned = fixedPartOf(now) !== fixedPartOf(plan);
+    const isChanged = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
+    const dropped = `some of the ${isReplanned ? '' : 'randomized '}runs that were first planned (this version of Assay chooses different ones)`;
     const leftOut = [
       ...planned.leftOut,
       ...unfiredScenarios(record).map(unfiredScenarioNote),
-      ...(isRedrawn ? [REDRAWN] : []),
+      ...(isChanged ? [dropped] : []),
     ];
-    const draft = { ...record, build, leftOut, command: withCalibration(planned.command, record, all) };
+    // Shards merge only if their plans are equal, so the stored one stays if it can.
+    const replanned = isReplanned && { plan: now, runs: record.runs.filter((run) => !isInterrupted(run)) };
+    const draft = { ...record, ...replanned, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
     const strategy = new CertifyStrategy(draft, planned, environment);
-    if (strategy.isComplete())
+    if (!isReplanned && strategy.isComplete())
       throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${command}`);
     return runCampaign(folder, draft, strategy, environment);
   });
 }
 
-const REDRAWN = 'some of the randomized runs that were first planned (this version of Assay chooses different ones)';
-
-/**
- * The part of a plan that must be unchanged for a campaign to resume. Varied runs are compared by title only, because
- * each version of Assay draws them differently.
- */
-function fixedPartOf({ runs, faults }: CampaignPlan): string {
-  return JSON.stringify([runs.map((run) => (run.varied ? run.title : run)), faults]);
+/** A plan without the options of its randomized runs, which older versions stored. */
+function fixedPartOf({ runs, faults, needs }: CampaignPlan): string {
+  return JSON.stringify([runs.map((run) => (run.varied ? run.title : run)), faults, needs]);
 }
 
 /** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */
-function planOf({ options, steps, faults, trimmed, needs }: PlannedCampaign): CampaignPlan {
+function planOf({ options, steps, faults, needs }: PlannedCampaign): CampaignPlan {
   const runs = steps.map((step) => ({
     ...matrixCellOf(step.options, step.title),
-    ...(isVariedRun(step) && { varied: true }),
+    ...(step.drawn && { workload: 'random', nemesis: 'random', varied: true }),
     // Use the label, not the calibrated nemeses: each shard calibrates separately, but all must have the same plan.
     ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
   }));
-  return campaignPlanSchema.parse({ options, runs, faults, ...(trimmed && { trimmed }), ...(needs && { needs }) });
+  return campaignPlanSchema.parse({ options, runs, faults, ...(needs && { needs }) });
 }

@@ -19,7 +19,7 @@ import { describeReplacedRuns } from './more-evidence.js';
 import { hasNewViolation, judgeEvidence } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
-import { describeVariedRuns } from './varied-runs.js';
+import { describeVariedRuns } from './randomized-runs.js';
 
 export const CERTIFICATION_RULES: CampaignRules = {
   /**

@@ -23,8 +23,8 @@ const IDLE_OPERATIONS = 20;
 /** How many simulated runs of a kind an estimate needs, for each thread. The first ones also compile the code. */
 const LEAST_SIMULATED = 4;
 
-/** A simulated varied run takes about this long, and as long as a run with this much work. */
-const VARIED = { usualMs: 200, work: 4_000_000 } as const;
+/** A simulated varied run takes about this long, and as long as a run with this much work. One in real time takes `realMs`. */
+const VARIED = { usualMs: 200, work: 4_000_000, realMs: 30_000 } as const;
 
 /** How many runs in real time a small machine has at once. */
 const USUAL_WIDTH = 3;
@@ -162,9 +162,11 @@ export class CertificationForecast implements DurationForecast {
   /** A run's cost, comparable within its kind. For a real-time run, it is the expected milliseconds. */
   private workOf(request: RunRequest): number {
     const { options } = request;
-    if (paceOf(request) === 'real') return expectedMs(options, this.record.calibration);
-    // The drawn timeouts and faults decide what a varied run costs, more than its length does.
-    return isVariedRun(request) ? 1 : options.nodes * (options.rate + IDLE_OPERATIONS) * options.timeLimitMs;
+    const isReal = paceOf(request) === 'real';
+    // A varied run is not drawn before its turn.
+    if (isVariedRun(request)) return isReal ? VARIED.realMs : 1;
+    if (isReal) return expectedMs(options, this.record.calibration);
+    return options.nodes * (options.rate + IDLE_OPERATIONS) * options.timeLimitMs;
   }
 }
 

@@ -6,7 +6,8 @@ import { countEpisodes, type RunOptions } from '../../../results/store/run-recor
 import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
-import { RunDrawer } from '../../drawing/draw-run.js';
+import { leftOutScenario } from '../../drawing/one-scenario.js';
+import { usersScenariosOf } from '../../drawing/users-plugins.js';
 import { type PreviewRun, proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
 import { simulatedServerCluster } from '../../planner/clusters/simulated-servers.js';
 import { Planner } from '../../planner/planner.js';
@@ -24,6 +25,7 @@ import type { CampaignEnvironment } from '../../runs/environment.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
+import { asChosen, drawerFor, searchWith } from './drawn-runs.js';
 import {
   episodesNeeded,
   hasNewViolation,
@@ -33,10 +35,7 @@ import {
   sum,
   unfiredScenarioNote,
 } from './needs.js';
-import type { CertifyOptions } from './options.js';
 import type { PlannedCampaign } from './plan-campaign.js';
-import { withUntriedScenarios } from './users-scenarios.js';
-import { asksForHarderLoad, loadChosenIn } from './varied-runs.js';
 
 type Turns = AsyncGenerator<WorkUnit | 'wait'>;
 
@@ -73,7 +72,6 @@ export class EpisodeGathering {
   private readonly begun = { episodes: 0, cost: 0 };
   private readonly hunt: HuntContext;
   private readonly scripts: ScriptedRuns;
-  private readonly options: CertifyOptions;
   readonly ahead: number;
 
   /** @param onRun gets each run after it has been counted */
@@ -84,24 +82,11 @@ export class EpisodeGathering {
     private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
     private readonly onRun: (run: RunSummary) => void,
   ) {
-    const { system, systemOptions, nodes, onlyWorkload: workload, seed, calibration, startTimeoutMs } = options;
-    const hunted = {
-      system,
-      systemOptions,
-      nodes,
-      workload,
-      backend: needs.backend,
-      seed,
-      calibration,
-      startTimeoutMs,
-    };
-    this.options = options;
-    const shards = record.shard?.of ?? 1;
-    const drawer = new RunDrawer({ ...hunted, episodes: true }, catalogue);
-    const state = { lastRun: 0, reached: [], leads: [] };
-    this.hunt = { options: hunted, environment: { ...environment, catalogue }, drawer, state, shards };
+    const { seed, calibration } = options;
+    const drawer = drawerFor(options, needs.backend, catalogue, true);
+    this.hunt = searchWith(drawer, { seed, calibration }, environment, record.shard?.of);
     this.scripts = new ScriptedRuns(drawer, record);
-    this.ahead = overlapForFewRuns(shards).ahead;
+    this.ahead = overlapForFewRuns(this.hunt.shards).ahead;
   }
 
   async *turns(peek: PreviewRun): Turns {
@@ -110,7 +95,7 @@ export class EpisodeGathering {
     record.classics ??= unplayedScenarios((await (await hunt.drawer.possible()).treason()) === 'twins');
     hunt.state.classics = record.classics;
     const cluster = await simulatedServerCluster(hunt);
-    const runs = this.plannedRuns(new Planner(hunt, cluster, record, [this.scripts]).turns(peek));
+    const runs = this.plannedRuns(new Planner(hunt, cluster, record, [this.scripts]), peek);
     for (const run of failed) yield this.repeating(run);
     if (failed.length > 0) yield 'wait';
     for (let number = cluster.opening.steps.length; number > 0 && !this.hasEnded(); number--) yield* runs();
@@ -130,7 +115,7 @@ export class EpisodeGathering {
     yield 'wait';
     if (record.budget && !this.environment.budget.hasTime() && !isNothingMissing(missingEvidenceOf(needs, record)))
       record.budget.isUsedUp = true;
-    record.leftOut = await withUntriedScenarios(record, hunt.drawer);
+    await this.noteUntriedScenarios();
     this.isOver = true;
   }
 
@@ -141,6 +126,16 @@ export class EpisodeGathering {
     const drawn = Math.max(0, this.episodesToBegin() - chosen, this.hasBreadth ? 0 : this.drawnLacking());
     const usualCost = this.begun.cost / this.begun.episodes || 1;
     return this.inProgress() + (chosen * COSTS.scripted + drawn * COSTS.drawn) / usualCost;
+  }
+
+  private async noteUntriedScenarios(): Promise<void> {
+    const { record, hunt } = this;
+    const { tried = {}, inconclusive = {} } = record.sources ?? {};
+    for (const scenario of usersScenariosOf(hunt.drawer)) {
+      const isTried = (tried[scenario.name] ?? 0) > (inconclusive[scenario.name] ?? 0);
+      if (!isTried && (await hunt.drawer.canPlay(scenario)))
+        record.leftOut.push(leftOutScenario(scenario, 'no conclusive episode played it'));
+    }
   }
 
   private costOf({ measures, number }: RunRequest): number {
@@ -212,21 +207,25 @@ export class EpisodeGathering {
   }
 
   /** Takes the planner's turns one at a time, and passes over those that an earlier part of the campaign has made. */
-  private plannedRuns(turns: Turns): NextRun {
-    let number = 0;
+  private plannedRuns(planner: Planner, peek: PreviewRun): NextRun {
+    const { record, needs, hunt } = this;
+    const { shares } = overlapForFewRuns(hunt.shards);
+    // Each shard has its own scripts, so only the other turns count for titles, seeds and shares.
+    let [number, drawn] = [0, 0];
+    const listed = (turn: WorkUnit, script?: ScriptedRun): WorkUnit => {
+      if (script) return this.turnOf(script, turn, number);
+      const title = `run ${drawn} of episodes (${needs.backend})`;
+      const own = { ...turn, share: (drawn - 1) % shares };
+      return this.hasBegun(title) ? { ...own, propose: () => undefined } : this.gathering(own, title);
+    };
     const end = () => {
       this.isOver = true;
     };
-    const counted = (turn: WorkUnit, script?: ScriptedRun): WorkUnit => {
-      const title = `run ${++number} of episodes (${this.needs.backend})`;
-      if (script) return this.turnOf(script, turn, number);
-      return this.hasBegun(title) ? { ...turn, propose: () => undefined } : this.gathering(turn, title);
-    };
     return async function* (script) {
-      let { done, value } = await turns.next();
-      for (; !done && value === 'wait'; { done, value } = await turns.next()) yield value;
-      if (done) end();
-      else yield counted(value, script);
+      if (!script) drawn++;
+      const turn = yield* planner.turn({ number: ++number, seed: hash32(`run ${drawn}`, record.seed) }, peek);
+      if (turn) yield listed(turn, script);
+      else end();
     };
   }
 
@@ -269,7 +268,7 @@ export class EpisodeGathering {
       record.leftOut.push(...idle.map(({ name }) => unfiredScenarioNote(name)));
       state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
     };
-    // The turn loses its share and its wait: each shard plays its own scripts, and they depend on no run in progress.
+    // The turn loses its wait, because a script depends on no run in progress.
     return this.gathering({ propose: turn.propose, learn }, title);
   }
 
@@ -282,7 +281,14 @@ export class EpisodeGathering {
       propose: async (before) => {
         const proposed = before ? undefined : await turn.propose();
         if (proposed === undefined) return undefined;
-        const request = this.fitted(proposed, title);
+        const { options, judgesService } = asChosen(proposed.options, this.hunt.drawer);
+        const request: RunRequest = {
+          ...proposed,
+          title,
+          options,
+          keeps: 'always',
+          ...(!judgesService && { judgesService }),
+        };
         const episodes = episodesOf(request.options);
         running.set(title, episodes);
         this.begun.episodes += episodes;
@@ -308,13 +314,6 @@ export class EpisodeGathering {
         this.onRun(run);
       },
     };
-  }
-
-  private fitted(proposed: RunRequest, title: string): RunRequest {
-    const drawn = proposed.options;
-    const options = { ...drawn, ...loadChosenIn(this.options) };
-    const excuses = asksForHarderLoad(options, drawn) && { judgesService: false };
-    return { ...proposed, title, options, keeps: 'always', ...excuses };
   }
 }
 

@@ -31,18 +31,18 @@ import {
 } from '../../../run/plan/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
-import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
+import { unplayableScenarios } from '../../drawing/one-scenario.js';
 import type { RunRequest } from '../../runs/run-request.js';
-import { type CampaignStep, stepFor, withOfferedOptions, workloadNameOf } from './campaign-step.js';
+import { type CampaignStep, stepFor, withOfferedOptions } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
+import { drawerFor } from './drawn-runs.js';
 import type { CertifyOptions } from './options.js';
 import { backendForVariedRuns, REQUIRED_EVIDENCE, variedRunCountOf } from './profiles.js';
-import { matrixOf, offeredWorkloads, type PlannedRun, type RunMatrix } from './run-matrix.js';
-import { olderRunsOf, serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
+import { planRandomizedRuns, type RandomizedPlan } from './randomized-runs.js';
+import { matrixOf, offeredWorkloads, type RunMatrix } from './run-matrix.js';
+import { serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
 import { isTrimmed, trimPlannedRuns, withRateCap } from './trim-quick.js';
-import { scenariosLeftOut } from './users-scenarios.js';
-import { planVariedRuns } from './varied-runs.js';
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
 export function isVariedRun({ keeps }: RunRequest): boolean {
@@ -63,28 +63,22 @@ export interface PlannedCampaign {
   readonly usersPlugins: readonly UsersPlugin[];
   readonly steps: readonly CampaignStep[];
   readonly faults: CampaignPlan['faults'];
-  readonly trimmed: boolean;
+  readonly drawers: RandomizedPlan['drawers'];
   readonly needs: CampaignPlan['needs'];
   /** What is not tested, each with the reason. */
   readonly leftOut: readonly string[];
 }
 
 /**
- * Plans the runs of a campaign. The plan depends only on the options and the installed plugins, so every shard computes
- * the same one.
+ * Says what the profile needs of this system. The plan depends only on the options and the installed plugins, so every
+ * shard computes the same one.
  *
- * @param earlier the plan of a campaign that is resumed. It gains no workload and no varied run, even if a new campaign would have more.
  * @throws AssayError for unknown names, bad options or an unusable backend
  */
-export async function planCampaign(
-  given: CertifyOptions,
-  all: Catalogue,
-  earlier?: CampaignPlan,
-  measuring?: MeasuringEnvironment,
-): Promise<PlannedCampaign> {
+export async function planCampaign(given: CertifyOptions, all: Catalogue): Promise<PlannedCampaign> {
   const system = findSystem(given, all);
   if (hasTestCommands({ ...given, workload: given.onlyWorkload }, all)) throw needsClientsError('certify', system.name);
-  const gatheredIn = earlier ? earlier.needs?.backend : await backendWithEpisodes(given, all);
+  const gatheredIn = await backendWithEpisodes(given, all);
   const usualRuns = gatheredIn === undefined ? variedRunCountOf(given) : REQUIRED_EVIDENCE[given.profile].episodes;
   const { variedRuns = usualRuns } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
@@ -99,10 +93,11 @@ export async function planCampaign(
   };
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const chosen = given.onlyWorkload && findWorkload(system, given.onlyWorkload.name, catalogue);
-  const trimmed = earlier ? earlier.trimmed === true : isTrimmed(options, { system, catalogue });
+  const trimmed = isTrimmed(options, { system, catalogue });
   const nodes = options.nodes ?? system.defaultNodes;
   const steps: CampaignStep[] = [];
   const faults: CampaignPlan['faults'] = [];
+  const impossible: string[] = [];
   let needs: CampaignPlan['needs'];
   for (const name of options.backends) {
     const backend = findPlugin('backend', name, catalogue.backends);
@@ -115,51 +110,37 @@ export async function planCampaign(
     const able = withoutUnpromisedTraitors(possible, system, systemOptions, nodes);
     const wanted = defaultAbilities(able, system, systemOptions);
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
-    const wasPlanned = ({ options: { workload } }: CampaignStep) =>
-      chosen !== undefined ||
-      (earlier?.runs.some((run) => run.backend === name && workloadNameOf(run) === workload) ?? true);
-    const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
-    const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
     const place = { system, abilities: wanted, catalogue, chosen };
     const gathers = name === gatheredIn;
-    if (gathers) needs = earlier?.needs ?? needsOf(options, name, matrix, catalogue);
-    const onServers = runsServers(traits) && !older;
-    const ofMatrix = onServers ? serverSteps(options, name, place) : (older ?? matrix.runs).map(stepOf);
+    if (gathers) needs = needsOf(options, name, matrix, catalogue);
+    const ofMatrix = runsServers(traits)
+      ? serverSteps(options, name, place)
+      : matrix.runs.map((run) => stepFor(options, system, name, run));
     const special = [
-      ...(onServers ? [] : simulatedSteps(options, name, place, earlier)),
-      ...steadyServiceSteps(options, name, { ...place, systemOptions }, earlier),
+      ...simulatedSteps(options, name, place),
+      ...steadyServiceSteps(options, name, { ...place, systemOptions }),
     ];
     const whole = [...ofMatrix, ...special];
     const { steps: own, leftOut: dropped } = trimmed
       ? trimPlannedRuns(whole, options, place)
       : { steps: whole, leftOut: [] };
     leftOut.push(...dropped);
-    const planned = gathers ? own : own.filter(wasPlanned);
-    for (const step of planned) validateRunOptions(system, systemOptions, step.options, traits);
+    for (const step of own) validateRunOptions(system, systemOptions, step.options, traits);
     // Episodes take the place of the matrix and of the varied runs.
-    const fixed = gathers ? special.map((step) => withRateCap(RATE_BESIDE_EPISODES, step, options)) : planned;
-    steps.push(...fixed.map((step) => withOfferedOptions(step, place, earlier)));
-    const [first] = planned;
-    const varies = first !== undefined && name === backendForVariedRuns(options.backends);
+    const fixed = gathers ? special.map((step) => withRateCap(RATE_BESIDE_EPISODES, step, options)) : own;
+    steps.push(...fixed.map((step) => withOfferedOptions(step, place)));
     // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
     // failed.
-    if (first && (varies || chosen)) await planRun(first.options, catalogue);
-    if (varies && !gathers) {
-      const varied = await planVariedRuns(options, name, system, catalogue, measuring);
-      const titles = earlier && new Set(earlier.runs.map(({ title }) => title));
-      steps.push(...varied.steps.filter(({ title }) => titles?.has(title) ?? true));
-      leftOut.push(...varied.leftOut);
-    }
-    faults.push({
-      backend: name,
-      kinds:
-        earlier?.faults.find((each) => older && each.backend === name)?.kinds ?? kindsIn(own, matrix.kinds, catalogue),
-    });
+    if (own[0] && (chosen || name === backendForVariedRuns(options.backends))) await planRun(own[0].options, catalogue);
+    faults.push({ backend: name, kinds: kindsIn(own, matrix.kinds, catalogue) });
     // List first the faults that a flag could enable.
     leftOut.unshift(...faultsOffByDefault(able, wanted));
-    leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
+    impossible.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
-  leftOut.push(...(await scenariosLeftOut(options, catalogue, steps, gatheredIn)));
+  const randomized: RandomizedPlan = needs
+    ? { steps: [], leftOut: await unplayableScenarios(drawerFor(options, needs.backend, catalogue, true)) }
+    : await planRandomizedRuns(options, catalogue);
+  leftOut.push(...randomized.leftOut, ...impossible);
   leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
   const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
   if (mostFaulty !== undefined)
@@ -173,7 +154,11 @@ export async function planCampaign(
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system, usualRuns);
   const words = wordsOf(system, systemOptions);
-  return { options, command, words, catalogue, usersPlugins, steps, faults, trimmed, needs, leftOut };
+  // Shards divide the steps by their order.
+  const placeOf = (step: CampaignStep) => options.backends.indexOf(step.options.backend);
+  const ordered = [...steps, ...randomized.steps].sort((one, other) => placeOf(one) - placeOf(other));
+  const { drawers } = randomized;
+  return { options, command, words, catalogue, usersPlugins, steps: ordered, faults, drawers, needs, leftOut };
 }
 
 /** The backend in which the system is a server whose runs play episodes. Undefined if there is none. */

@@ -5,17 +5,16 @@ import type { Workload } from '../../../core/contracts/workload.js';
 import { Random } from '../../../core/kernel/random.js';
 import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
-import type { CampaignPlan, LoadOption } from '../../../results/store/campaign-record.js';
+import type { LoadOption } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { type UserOverrides, withSufficientTimeLimit } from '../../calibration/calibrate.js';
 import { serverLimitsOf } from '../../calibration/server-limits.js';
 import { steadyFaults } from '../../drawing/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
-import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
+import { type CampaignStep, stepFor } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
-import { SERVER_EFFORTS } from './profiles.js';
-import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
+import { offeredWorkloads } from './run-matrix.js';
 import { FAULT_PAIRS_LABEL, faultPairNemeses, type ServerRun, serverRunsOf } from './server-runs.js';
 
 /** The system on one backend. */
@@ -48,12 +47,7 @@ export function serverSteps(options: CertifyOptions, backend: string, place: Sys
  * Plans the run that combines every fault with every other, if the simulator takes it over from the servers (see {@link
  * sharesWithSimulator}). Empty for any other backend.
  */
-export function simulatedSteps(
-  options: CertifyOptions,
-  backend: string,
-  place: SystemOnBackend,
-  earlier?: CampaignPlan,
-): CampaignStep[] {
+export function simulatedSteps(options: CertifyOptions, backend: string, place: SystemOnBackend): CampaignStep[] {
   const { system, abilities, catalogue } = place;
   const [workload] = offeredWorkloads(system, catalogue, place.chosen);
   if (!workload || !traitsOf(backend, catalogue).virtualTime || !sharesWithSimulator(options, place)) return [];
@@ -65,10 +59,7 @@ export function simulatedSteps(
     { workload: workload.name, ...faults, repetition: 0 },
     FAULT_PAIRS_LABEL,
   );
-  const wasPlanned = earlier?.runs.some(({ title }) => title === step.title) ?? true;
-  return wasPlanned && faults.nemeses.length > 0
-    ? [{ ...step, options: withSufficientTimeLimit(step.options, catalogue) }]
-    : [];
+  return faults.nemeses.length > 0 ? [{ ...step, options: withSufficientTimeLimit(step.options, catalogue) }] : [];
 }
 
 /** How many of the lasting faults get a run where runs are costly. Elsewhere all do. */
@@ -82,7 +73,6 @@ export function steadyServiceSteps(
   options: CertifyOptions,
   backend: string,
   place: SystemOnBackend & { readonly systemOptions: Record<string, unknown> },
-  earlier?: CampaignPlan,
 ): CampaignStep[] {
   const { system, catalogue } = place;
   const traits = traitsOf(backend, catalogue);
@@ -94,18 +84,17 @@ export function steadyServiceSteps(
   const faults = steadyFaults({ ...place, kinds, isReal, nodes: options.nodes ?? system.defaultNodes });
   const isCostly = areGuests(system, traits) && options.profile === 'quick';
   const most = isReal ? STEADY_RUNS.real : isCostly ? STEADY_RUNS.quickGuests : faults.length;
-  return faults.slice(0, most).flatMap(({ label, run: faultsFor }): CampaignStep[] => {
+  return faults.slice(0, most).map(({ label, run: faultsFor }): CampaignStep => {
     const run = { workload: workload.name, label, repetition: 0, isAtHighestRate: false, hasNoSuccessor: false };
     const step = stepFor(options, system, backend, { ...run, ...faultsFor(options.operationTimeoutMs) }, label);
-    if (earlier && !earlier.runs.some(({ title }) => title === step.title)) return [];
-    if (!isReal) return [{ ...step, options: withSufficientTimeLimit(step.options, catalogue) }];
+    if (!isReal) return { ...step, options: withSufficientTimeLimit(step.options, catalogue) };
     const chosen = userOverridesIn(options, catalogue);
     const paced = {
       ...run,
       faults: (each: Calibration) => faultsFor(chosen.operationTimeoutMs ?? serverLimitsOf(each).operationTimeoutMs),
     };
     const optionsFor = (calibration: Calibration) => pacedRun(paced, step.options, calibration, { chosen, catalogue });
-    return [{ ...step, options: optionsFor({}), alone: true, paced: { label, optionsFor } }];
+    return { ...step, options: optionsFor({}), alone: true, paced: { label, optionsFor } };
   });
 }
 
@@ -162,16 +151,4 @@ function pacedRun(
     nodeClients: chosen.nodeClients ?? pace.nodeClients,
   };
   return withSufficientTimeLimit(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
-}
-
-/** The server runs of a plan from a version of Assay that had no calibration. Undefined for a newer plan. */
-export function olderRunsOf({ runs, options }: CampaignPlan, backend: string): PlannedRun[] | undefined {
-  const own = runs.filter((run) => run.backend === backend);
-  if (own.some(({ calibrated }) => calibrated)) return undefined;
-  return own.map(({ nemesis, title, ...run }) => ({
-    workload: workloadNameOf(run),
-    nemeses: nemesis === 'none' ? [] : nemesis.split(',').map((name) => ({ name, options: {} })),
-    timeLimitMs: SERVER_EFFORTS[options.profile].timeLimitMs,
-    repetition: Number(/, seed (\d+)\)$/.exec(title)?.[1] ?? 1) - 1,
-  }));
 }

@@ -5,19 +5,25 @@ import type { CertifyOptions } from '../../../../../src/campaign/strategies/cert
 import { isVariedRun, planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import { run } from '../../../../../src/library.js';
-import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
+import { LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../../support/program.js';
-import { SMALL } from '../../../../support/small-campaign.js';
+import { requestsOf, SMALL } from '../../../../support/small-campaign.js';
 
 const own = await loadCatalogue(process.cwd());
 const NOTHING_CHOSEN = { nodes: undefined, variedRuns: undefined, drawnLoad: LOAD_OPTIONS };
 
 async function plan(given: Partial<CertifyOptions>, catalogue = own) {
   const planned = await planCampaign({ ...SMALL, ...given }, catalogue);
-  const varied = planned.steps.filter(isVariedRun).map(({ options, judgesService }) => ({ ...options, judgesService }));
-  return { ...planned, varied, titles: planned.steps.map(({ title }) => title).join('\n') };
+  return { ...planned, titles: planned.steps.map(({ title }) => title).join('\n') };
+}
+
+/** The plan, and the randomized runs that the planner draws for it. */
+async function draw(given: Partial<CertifyOptions>, catalogue = own) {
+  const requests = await requestsOf({ ...SMALL, ...given }, catalogue);
+  const varied = requests.filter(isVariedRun).map(({ options, judgesService }) => ({ ...options, judgesService }));
+  return { ...(await plan(given, catalogue)), requests, varied };
 }
 
 it.each([...own.systems.values()].filter(({ node }) => node.kind === 'hosted'))(
@@ -30,7 +36,7 @@ it.each([...own.systems.values()].filter(({ node }) => node.kind === 'hosted'))(
 
 describe('the varied runs of a campaign', () => {
   it('cover leases, small snapshots, even clusters, and few and many clients, but nothing that the system does not tolerate', async () => {
-    const { varied, command } = await plan(NOTHING_CHOSEN);
+    const { varied, command } = await draw(NOTHING_CHOSEN);
     const reads = varied.map(({ systemOptions }) => systemOptions.reads);
     expect(reads).toEqual(expect.arrayContaining(['lease', 'log']));
     expect(reads).not.toContain('follower');
@@ -41,16 +47,39 @@ describe('the varied runs of a campaign', () => {
     expect(command).not.toMatch(/--rate|--concurrency|--recovery|--operation-timeout|--varied-runs/);
   });
 
+  it('play each variant of the scenarios that are marked as certified', async () => {
+    const { varied } = await draw(NOTHING_CHOSEN);
+    const having = (option: string, value: string) =>
+      varied.filter(({ nemeses }) => nemeses[0]?.options[option] === value).length;
+    expect(having('change', 'learner')).toBeGreaterThanOrEqual(3);
+    expect(having('change', 'joint')).toBeGreaterThanOrEqual(6);
+    expect(having('shape', 'one-way-follower')).toBeGreaterThanOrEqual(3);
+  });
+
+  it('are drawn again if the system refuses them with the load that the user chose', async () => {
+    const raft = findPlugin('system', 'raft', own.systems);
+    const unfit: NonNullable<typeof raft.unfit> = ({ reads }, { recoveryMs }) =>
+      reads === 'lease' && recoveryMs === 9000 ? { option: 'reads', reason: 'too slow' } : undefined;
+    const systems = new Map([['raft', { ...raft, unfit }]]);
+    const leasesWith = async (recoveryMs: number) => {
+      const { varied } = await draw({ recoveryMs, variedRuns: 20 }, { ...own, systems });
+      expect(varied).toHaveLength(20);
+      return varied.filter(({ systemOptions }) => systemOptions.reads === 'lease').length;
+    };
+    expect(await leasesWith(9001)).toBeGreaterThan(0);
+    expect(await leasesWith(9000)).toBe(0);
+  });
+
   it('give their checkers less time than the long runs do', async () => {
-    const { steps } = await plan({ variedRuns: 1 });
-    const budgets = steps.map((step) => `${isVariedRun(step) ? 'varied' : 'long'} ${step.options.checkBudgetMs}`);
+    const { requests } = await draw({ variedRuns: 1 });
+    const budgets = requests.map((step) => `${isVariedRun(step) ? 'varied' : 'long'} ${step.options.checkBudgetMs}`);
     expect(new Set(budgets)).toEqual(new Set(['long 60000', 'varied 5000']));
   });
 
   it("give a user's specification the usual time", async () => {
     const ownSteps = () => ({ specification: 'mine', teller: () => expect.unreachable() });
     const systems = new Map([['raft', { ...findPlugin('system', 'raft', own.systems), ownSteps }]]);
-    const { varied } = await plan({ variedRuns: 1 }, { ...own, systems });
+    const { varied } = await draw({ variedRuns: 1 }, { ...own, systems });
     expect(varied).toMatchObject([{ checkBudgetMs: 60_000 }]);
   });
 
@@ -64,14 +93,14 @@ describe('the varied runs of a campaign', () => {
       operationTimeoutMs: 900,
       checkBudgetMs: 90_000,
     };
-    const { varied, command } = await plan({ ...chosen, variedRuns: 20 });
+    const { varied, command } = await draw({ ...chosen, variedRuns: 20 });
     expect(varied).toMatchObject(Array(20).fill({ ...chosen, judgesService: false }));
     expect(command).toContain('--varied-runs 20');
   });
 
   it('keep the options and nodes of a system that does not say what it tolerates', async () => {
     const { intolerable: _, ...silent } = findPlugin('system', 'raft', own.systems);
-    const { varied, leftOut } = await plan(
+    const { varied, leftOut } = await draw(
       { ...NOTHING_CHOSEN, variedRuns: 20 },
       { ...own, systems: new Map([['raft', silent]]) },
     );
@@ -102,8 +131,8 @@ describe('a plugin of the working folder', () => {
   });
 
   it.each([[['none']], [[]]])('changes no run with the plugins %j, and is listed as not tested', async (plugins) => {
-    const { steps, leftOut, command } = await plan({ plugins, variedRuns: 10 }, await withCopies());
-    expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
+    const { requests, leftOut, command } = await draw({ plugins, variedRuns: 10 }, await withCopies());
+    expect(requests).toEqual((await draw({ variedRuns: 10 })).requests);
     expect(leftOut[0]).toBe('my-register, my-kill in the working folder (not named in --plugins)');
     expect(command).toContain('--plugins none');
   });
@@ -114,15 +143,13 @@ describe('a plugin of the working folder', () => {
     await expect(plan({ plugins: ['all', 'my-kill'] }, all)).rejects.toThrow('cannot combine "all" with names');
   });
 
-  it('joins runs in real time too, but not a resumed campaign that went without it', async () => {
-    const all = await withCopies();
-    const catalogue = { ...all, backends: new Map([['real', { ...simBackend, name: 'real' }]]) };
-    const options = { ...SMALL, backends: ['real'] };
-    const workloadsOf = async (earlier?: CampaignPlan) =>
-      new Set((await planCampaign(options, catalogue, earlier)).steps.map((step) => step.options.workload));
-    expect(await workloadsOf()).toContain('my-register');
-    const runs = [{ title: '', workload: 'register', nemesis: 'none', backend: 'real', seed: 1 }];
-    expect(await workloadsOf({ runs, options, faults: [] } as unknown as CampaignPlan)).toEqual(new Set(['register']));
+  it('joins runs in real time too', async () => {
+    const catalogue = { ...(await withCopies()), backends: new Map([['real', { ...simBackend, name: 'real' }]]) };
+    expect((await plan({ backends: ['real'] }, catalogue)).titles).toContain('my-register');
+  });
+
+  it('joins no randomized run', async () => {
+    expect(JSON.stringify((await draw({ variedRuns: 20 }, await withCopies())).varied)).not.toContain('my-');
   });
 
   it('joins alone if it is named', async () => {

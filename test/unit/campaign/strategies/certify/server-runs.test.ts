@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { matrixCellOf } from '../../../../../src/campaign/runs/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { REAL_TIME_TRAITS } from '../../../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import type { Calibration } from '../../../../../src/results/store/calibration.js';
-import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
+import { LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun, workloadsFor } from '../../../../../src/run/plan/plan-run.js';
 import { SMALL } from '../../../../support/small-campaign.js';
@@ -15,14 +14,14 @@ const own = await loadCatalogue('.');
 const raft = findPlugin('system', 'raft', own.systems);
 const SLOW: Calibration = { startMs: 40_000, restartMs: 20_000, electionMs: 7000, answerMs: 800, rate: 180 };
 
-async function plan(given: Partial<CertifyOptions> = {}, changes: Partial<System> = {}, earlier?: CampaignPlan) {
+async function plan(given: Partial<CertifyOptions> = {}, changes: Partial<System> = {}) {
   const catalogue = {
     ...own,
     systems: new Map([['raft', { ...raft, ...changes }]]),
     backends: new Map([...own.backends, ['real', { ...simBackend, name: 'real', traits: REAL_TIME_TRAITS }]]),
   };
   const options = { ...SMALL, rate: 200, backends: ['real'], drawnLoad: LOAD_OPTIONS, ...given };
-  const planned = await planCampaign(options, catalogue, earlier);
+  const planned = await planCampaign(options, catalogue);
   const runs = (calibration: Calibration) => planned.steps.flatMap(({ paced }) => paced?.optionsFor(calibration) ?? []);
   return { ...planned, catalogue, runs, titles: planned.steps.map(({ title }) => title) };
 }
@@ -86,26 +85,5 @@ describe('the runs of a certification on servers', () => {
       'register × every fault meets every other (sim)',
       'register × faults pile up on the leader (real)',
     ]);
-  });
-
-  it('are the same when the campaign is resumed, also those whose workload has options', async () => {
-    const { titles, steps, faults } = await plan();
-    const runs = steps.map(({ options, title }) => ({ ...matrixCellOf(options, title), calibrated: true }));
-    expect((await plan({}, {}, { options: { profile: 'quick' }, runs, faults } as CampaignPlan)).titles).toEqual(
-      titles,
-    );
-  });
-
-  it('stay as they were in a campaign that a version without calibration has planned', async () => {
-    const cell = { workload: 'register', nemesis: 'kill,partition', backend: 'real' };
-    const titles = ['register × kill + partition (real)', 'register × kill + partition (real, seed 2)'];
-    const faults: CampaignPlan['faults'] = [{ backend: 'real', kinds: ['kill', 'cut'] }];
-    const earlier = { options: { profile: 'quick' }, runs: titles.map((title) => ({ ...cell, title })), faults };
-    const planned = await plan({ drawnLoad: [] }, {}, earlier as CampaignPlan);
-    expect(planned).toMatchObject({ titles, faults });
-    expect(planned.steps[0]).toMatchObject({
-      options: { timeLimitMs: 30_000, nemeses: [{ name: 'kill' }, { name: 'partition' }] },
-    });
-    expect(planned.runs(SLOW)).toEqual([]);
   });
 });

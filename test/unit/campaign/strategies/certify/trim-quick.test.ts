@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { matrixCellOf } from '../../../../../src/campaign/runs/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
-import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
+import { LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { workloadsFor } from '../../../../../src/run/plan/plan-run.js';
 import { DURABLE_RAFT } from '../../../../support/durable-raft.js';
@@ -13,8 +12,8 @@ const own = await loadCatalogue('.');
 const catalogue = { ...own, backends: new Map([...own.backends, ['real', unreliable(() => false)]]) };
 const QUICK: CertifyOptions = { ...SMALL, rate: 200, drawnLoad: LOAD_OPTIONS };
 
-async function plan(given: Partial<CertifyOptions>, earlier?: CampaignPlan) {
-  const planned = await planCampaign({ ...QUICK, ...given }, catalogue, earlier);
+async function plan(given: Partial<CertifyOptions>) {
+  const planned = await planCampaign({ ...QUICK, ...given }, catalogue);
   const runsOf = (name: string) => planned.steps.filter(({ options }) => options.workload === name);
   return { ...planned, runsOf, rates: new Set(planned.steps.map(({ options }) => options.rate)) };
 }
@@ -48,17 +47,8 @@ describe('the profile quick', () => {
   });
 
   it("keeps all runs of a user's program", async () => {
-    const { trimmed, rates } = await plan({ system: 'maelstrom', systemOptions: { bin: DURABLE_RAFT } });
-    expect([trimmed, rates]).toEqual([false, new Set([200])]);
-  });
-
-  it('keeps all runs of a campaign that an older version has planned', async () => {
-    const { steps, faults } = await plan({ profile: 'standard' });
-    const runs = steps
-      .filter(({ repetition }) => repetition === 0)
-      .map(({ options, title }) => matrixCellOf(options, title));
-    const resumed = await plan({}, { options: QUICK, runs, faults } as CampaignPlan);
-    expect(resumed.steps.map(({ options, title }) => matrixCellOf(options, title))).toEqual(runs);
-    expect(resumed.rates).toEqual(new Set([200]));
+    const { runsOf, rates } = await plan({ system: 'maelstrom', systemOptions: { bin: DURABLE_RAFT } });
+    expect(rates).toEqual(new Set([200]));
+    expect(runsOf('lin-kv').length).toBeGreaterThan(4);
   });
 });
