@@ -14,7 +14,7 @@ import { OUTAGES } from './outages.js';
 import { AFTER_ACKNOWLEDGEMENTS, AFTER_VOTES } from './promises.js';
 import * as races from './races.js';
 import { HALTED_MEMBER_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './rare.js';
-import { sampleScriptedScenarios } from './scripted-scenarios.js';
+import * as scripted from './scripted-scenarios.js';
 import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS, SECOND_FAULTS } from './second-faults.js';
 import { ALL_STANDARD_SCENARIOS, LATE_MESSAGES } from './standard.js';
 import { TEST_COMMAND_FAULTS } from './test-commands.js';
@@ -86,7 +86,7 @@ const ALONE: readonly ScenarioDefinition[] = [
   { name: 'late updates of a replica',       source: 'bare-quorums',     weight: 0,   needs: ['no-leader'], variants: races.CONTESTED_REPLICAS },
   { name: 'rival candidates',                source: 'other-scenarios',  weight: 215, needs: ['leader'],    variants: RIVAL_CANDIDATES, drawnIn: ['no-disk'] },
   { name: 'lost votes',                      source: 'other-scenarios',  weight: 215, needs: ['leader'],    variants: LOST_VOTES, drawnIn: ['messages'] },
-  { name: 'scripted faults at the leader',   source: 'other-scenarios',  weight: 100, needs: [],            variants: sampleScriptedScenarios, drawnIn: ['servers'] },
+  { name: 'scripted faults at the leader',   source: 'other-scenarios',  weight: 100, needs: [],            variants: scripted.sampleScriptedScenarios, drawnIn: ['servers'] },
   { name: 'traitors',                        source: 'other-scenarios',  weight: 380, needs: ['traitors'],  variants: TRAITORS },
   { name: 'twins in varied partitions',      source: 'twins',            weight: 1400, needs: ['twins'],    variants: (cluster) => [...TWINS, ...(cluster.has('episodes') ? [] : LASTING_TWINS)] },
   { name: 'exposed damage',                  source: 'other-scenarios',  weight: 90,  needs: ['leader', 'no-traitors'], variants: EXPOSING_FAULTS, drawnIn: ['no-traces'] },
@@ -103,4 +103,9 @@ export const BUILT_IN_SCENARIOS: readonly Scenario[] = [
   ...MIXING.map((each) => defineScenario({ ...each, mixes: true })),
   ...ALONE.map(defineScenario),
   ...COMPOUND_SCENARIOS,
+  scripted.DEPOSED_LEADER,
+  scripted.ALL_SCRIPTS,
+  scripted.TWO_SCRIPTS,
+  scripted.FAULT_PAIRS,
+  scripted.PILED_FAULTS,
 ];

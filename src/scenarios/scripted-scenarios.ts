@@ -1,5 +1,6 @@
 import type { FaultKind, ScenarioContext } from 'assay/plugin';
 import {
+  defineScenario,
   hasTrait,
   inOrder,
   kill,
@@ -11,8 +12,11 @@ import {
   withNemesisOptions,
 } from 'assay/plugin';
 
-/** The scenarios for one cluster of servers. Hunts and certifications take theirs from here. */
-interface ScriptedScenarios {
+/** What the scripts depend on. */
+export type ScriptedCluster = Pick<ScenarioContext, 'faults' | 'has' | 'isBuiltIn'>;
+
+/** The scripts for one cluster of servers. */
+interface Scripts {
   /** The kinds of fault that they can aim at a node. */
   readonly kinds: readonly FaultKind[];
   readonly standard: readonly Steps[];
@@ -22,20 +26,47 @@ interface ScriptedScenarios {
   meeting(among: readonly FaultKind[], isShort?: boolean): Steps;
 }
 
-/** @param hasNoSuccessor whether the system has no leader, or no other node can take over from it */
-export function scriptedScenariosFor(
-  able: readonly FaultKind[],
-  hasNoSuccessor: boolean,
-  isBuiltIn: ScenarioContext['isBuiltIn'],
-): ScriptedScenarios {
-  const kinds = aimableKinds(able, isBuiltIn);
-  const fitted = (scenario: Steps) => (hasNoSuccessor ? withoutSuccessor(scenario) : scenario);
+function scriptsFor({ faults, has, isBuiltIn }: ScriptedCluster): Scripts {
+  const kinds = aimableKinds(faults, isBuiltIn);
+  const fitted = (scenario: Steps) => (has('successor') ? scenario : withoutSuccessor(scenario));
   return {
     kinds,
     standard: standardScripts(kinds).map(fitted),
     onLeader: onLostLeader(kinds).map(fitted),
     meeting: (among, isShort) => fitted(allMeeting(aimableKinds(among, isBuiltIn), isShort)),
   };
+}
+
+/** The source of the scenarios that only a certification and `assay run` play. One may take longer than a whole hunt. */
+export const CERTIFICATIONS = 'certifications';
+
+export const DEPOSED_LEADER = certified('a deposed leader', (scripts) => [deposing(scripts)]);
+
+export const ALL_SCRIPTS = certified('all scripted faults', (scripts) => [
+  [...scripts.onLeader, ...otherScripts(scripts)].flat(),
+]);
+
+export const TWO_SCRIPTS = certified('a deposed leader and one more script', (scripts) => {
+  const others = otherScripts(scripts);
+  return (others.length > 0 ? others : [[]]).map((steps) => [...deposing(scripts), ...steps]);
+});
+
+export const FAULT_PAIRS = certified('all pairs of faults', ({ meeting, kinds }) => [meeting(kinds)]);
+
+export const PILED_FAULTS = certified('faults pile up on the leader', ({ meeting, kinds }) => [meeting(kinds, true)]);
+
+function certified(name: string, write: (scripts: Scripts) => Steps[]) {
+  const variants = (cluster: ScriptedCluster) => write(scriptsFor(cluster));
+  return { ...defineScenario({ name, source: CERTIFICATIONS, weight: 0, variants }), variants };
+}
+
+function deposing({ onLeader, meeting, kinds }: Scripts): Steps {
+  return onLeader[0] ?? meeting(kinds.filter((kind) => kind === 'cut'));
+}
+
+/** The standard scripts without "pause, cut off, resume", which is the first of `onLeader`. */
+function otherScripts({ standard }: Scripts): Steps[] {
+  return standard.filter(([first]) => first?.name !== 'pause');
 }
 
 /** Scenarios per run. They share one cluster, because starting a cluster takes as long as a scenario. */
@@ -45,8 +76,9 @@ const SCENARIOS_PER_RUN = 4;
 const MEETING = 3;
 
 /** A sample of the scenarios that a certification plays: once at the usual rate, and once at the highest. */
-export function sampleScriptedScenarios({ faults, has, isBuiltIn, random }: ScenarioContext): Steps[] {
-  const { kinds, standard, onLeader, meeting } = scriptedScenariosFor(faults, !has('successor'), isBuiltIn);
+export function sampleScriptedScenarios(cluster: ScenarioContext): Steps[] {
+  const { random } = cluster;
+  const { kinds, standard, onLeader, meeting } = scriptsFor(cluster);
   const last = meeting(random.shuffle(kinds).slice(0, MEETING));
   const steps = [...random.shuffle([...standard, ...onLeader]).slice(0, SCENARIOS_PER_RUN - 1), last].flat();
   // The run needs no time for rounds: it lasts until its scenarios have ended.

@@ -4,6 +4,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { STANDARD_EPISODE_SOURCE } from '../../results/store/sources.js';
 import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
+import { CERTIFICATIONS } from '../../scenarios/scripted-scenarios.js';
 import { chosenSchedules, withAnyOptions } from './any-nemesis.js';
 import { checkedScenario } from './checked-scenario.js';
 import { isScripted } from './chosen-nemeses.js';
@@ -31,19 +32,30 @@ export const CHOSEN_SOURCE = 'chosen-nemeses';
 export function scenarioTable(target: TargetSystem): readonly Scenario[] {
   const {
     catalogue,
-    givenOptions: { nemeses: chosen, episodes },
+    givenOptions: { nemeses: chosen },
   } = target;
   const { scenarios: users = new Map<string, Scenario>() } = catalogue;
-  // `many-faults` mixes the scenarios of other sources, and one cluster's other scenarios are the main ones of the next.
-  const isMixedIn = (source: string) => episodes || source === OTHER_SCENARIOS;
   const all = [
-    ...BUILT_IN_SCENARIOS.filter(({ name }) => !users.has(name)),
+    ...BUILT_IN_SCENARIOS.filter((each) => isFixed(each) || !users.has(each.name)),
     ...[...users.values()].map((each) => checkedScenario(each, catalogue)),
-  ].filter(({ source }) => isMixedIn(source) || !isLeftOut(source, target));
+  ].filter(({ source }) => !losesRows(source, target));
   if (!chosen) return all;
   const variants: Scenario['variants'] = ({ random }) => chosenSchedules(chosen, catalogue, random);
   const own = defineScenario({ name: 'your choice of nemeses', source: CHOSEN_SOURCE, weight: 600, variants });
   return isScripted(chosen) ? [own] : [...all, own];
+}
+
+/** Whether `--without` takes the scenarios of this source out of the table. In the other cases, it only stops the source. */
+function losesRows(source: string, target: TargetSystem): boolean {
+  // With episodes, `many-faults` still mixes them into its own.
+  if (target.givenOptions.episodes) return false;
+  // The source plays those that this cluster does not draw. The others stay in the random runs.
+  return source !== OTHER_SCENARIOS && isLeftOut(source, target);
+}
+
+/** Whether hunts or certifications promise to play it. It then has its own turn, and no user's scenario replaces it. */
+export function isFixed({ source }: Scenario): boolean {
+  return source === STANDARD_EPISODE_SOURCE || source === CERTIFICATIONS;
 }
 
 /** A table in which every run takes one of these variants. */
@@ -89,7 +101,7 @@ export function isLeftOut(source: string, { givenOptions: { without = [] }, cata
   return without.includes(source) && !catalogue.nemeses.has(source);
 }
 
-/** Whether a user's scenario of this name replaces one of Assay's. A hunt always begins with Assay's standard scenarios. */
+/** Whether a user's scenario of this name replaces one of Assay's. */
 export function isBuiltInScenario(name: string): boolean {
-  return BUILT_IN_SCENARIOS.some((each) => each.name === name && each.source !== STANDARD_EPISODE_SOURCE);
+  return BUILT_IN_SCENARIOS.some((each) => each.name === name && !isFixed(each));
 }

@@ -172,6 +172,11 @@ describe('a scenario by its name', () => {
     );
   });
 
+  it('may be one that a certification plays on servers', async () => {
+    const { nemeses } = await drawNamedScenario('all-pairs-of-faults', RAFT, await loadCatalogue(undefined), 1);
+    expect(new Set(nemeses.map(({ name }) => name)).size).toBeGreaterThan(8);
+  });
+
   it("keeps within the adapter's defaults for its runs", async () => {
     const catalogue = await loaded(MARKED);
     const runDefaults = { rate: 1, concurrency: 1, operationTimeoutMs: 15_000, recoveryMs: 90_000 };

@@ -1,9 +1,8 @@
 import type { Scenario } from '../../../core/contracts/scenario.js';
 import { Random } from '../../../core/kernel/random.js';
-import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { isDrawn, isLeftOut, OTHER_SCENARIOS } from '../../drawing/scenario-table.js';
+import { isDrawn, isFixed, isLeftOut, OTHER_SCENARIOS } from '../../drawing/scenario-table.js';
 import type { Search } from '../search.js';
 import type { Plan, Source } from '../source.js';
 
@@ -39,8 +38,7 @@ async function undrawnScenarios(drawer: RunDrawer): Promise<Scenario[]> {
   const cluster = await drawer.clusterOf(drawer.target.plain(0));
   const undrawn: Scenario[] = [];
   for (const each of drawer.table)
-    if (each.source !== STANDARD_EPISODE_SOURCE && !isDrawn(each, cluster) && (await drawer.canPlay(each)))
-      undrawn.push(each);
+    if (!isFixed(each) && !isDrawn(each, cluster) && (await drawer.canPlay(each))) undrawn.push(each);
   return undrawn;
 }
 

@@ -10,12 +10,21 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, isBuiltInNemesis, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
-import { scriptedScenariosFor } from '../../../scenarios/scripted-scenarios.js';
+import {
+  ALL_SCRIPTS,
+  aimableKinds,
+  DEPOSED_LEADER,
+  FAULT_PAIRS,
+  PILED_FAULTS,
+  type ScriptedCluster,
+  TWO_SCRIPTS,
+} from '../../../scenarios/scripted-scenarios.js';
 import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
 import { formatMs } from '../../drawing/option-space.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
+type Scripted = typeof FAULT_PAIRS;
 type Faults = Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
 
 /** A run of a certification on servers. Its fault times are derived from the calibration. */
@@ -56,8 +65,7 @@ export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calib
 
 /** The nemeses for the simulator's run that combines every fault with every other. */
 export function faultPairNemeses(abilities: Abilities, catalogue: Catalogue, random: Random): Faults {
-  const { kinds, meeting } = scenariosOf({ abilities, catalogue });
-  return drawSteps(meeting(kinds), 2, random);
+  return drawSteps(FAULT_PAIRS.variants(scriptedCluster({ abilities, catalogue })).flat(), 2, random);
 }
 
 /** The minimum duration of the load. */
@@ -95,34 +103,29 @@ function runsOfWorkload(
   const effort = SERVER_EFFORTS[profile];
   const hasNoSuccessor = isLeaderless({ system, workload }) || nodes < 3;
   const hasTransactions = hasOnlyTransactions(workload);
-  const { kinds, onLeader, meeting, standard: all } = scenariosOf(servers, hasNoSuccessor);
-  const deposing = onLeader[0] ?? meeting(kinds.filter((kind) => kind === 'cut'));
-  // Skip the scripted scenario "pause, cut off, resume": it is already the first one in `onLeader`.
-  const standard = all.filter(([first]) => first?.name !== 'pause');
+  const cluster = scriptedCluster(servers, hasNoSuccessor);
+  const kinds = aimableKinds(cluster.faults, cluster.isBuiltIn);
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
-  const played = (scenarios: readonly Steps[], calibration: Calibration, random: Random, calmMs = 0) =>
-    drawSteps(scenarios.flat(), serverLimitsOf(calibration).tempo, random, calmMs);
-  const scripted = (label: string, of: (calibration: Calibration) => readonly Steps[]) =>
-    kinds.length === 0
-      ? []
-      : [
-          {
-            ...common,
-            label,
-            faults: (calibration: Calibration, random: Random) => played(of(calibration), calibration, random),
-          },
-        ];
+  const played = ({ variants }: Scripted, calibration: Calibration, random: Random, calmMs = 0) => {
+    // The workloads take turns with a scenario's variants.
+    const all = variants(cluster);
+    return drawSteps(all[index % all.length] ?? [], serverLimitsOf(calibration).tempo, random, calmMs);
+  };
+  const scripted = (label: string, of: (calibration: Calibration) => Scripted) => {
+    const faults: ServerRun['faults'] = (calibration, random) => played(of(calibration), calibration, random);
+    return kinds.length === 0 ? [] : [{ ...common, label, faults }];
+  };
   const fast = {
     ...common,
     label: 'highest rate',
     isAtHighestRate: true,
     workloadOptions: workload.atHighestRate,
     faults: (calibration: Calibration, random: Random) =>
-      played([deposing], calibration, random, calmMsOf(hasTransactions, calibration)),
+      played(DEPOSED_LEADER, calibration, random, calmMsOf(hasTransactions, calibration)),
   };
   if (index > 0 && originOf(workload) !== 'folder' && !effort.everyWorkload) {
-    const some = scripted('some classic sequences', () => [deposing, standard[index % standard.length] ?? []]);
+    const some = scripted('some classic sequences', () => TWO_SCRIPTS);
     return hasTransactions || some.length === 0 ? [fast] : some;
   }
 
@@ -136,10 +139,10 @@ function runsOfWorkload(
   const combinations = [...alone.map((each) => [each]), ...(effort.eachNemesis && able.length > 1 ? [able] : [])];
   return [
     fast,
-    ...scripted('classic sequences', () => [...onLeader, ...standard]),
-    ...scripted(isSimulated ? 'faults pile up on the leader' : FAULT_PAIRS_LABEL, (calibration) => [
-      meeting(kinds, isSimulated || restartsTooSlowly(profile, calibration)),
-    ]),
+    ...scripted('classic sequences', () => ALL_SCRIPTS),
+    ...scripted(isSimulated ? PILED_FAULTS.name : FAULT_PAIRS_LABEL, (calibration) =>
+      isSimulated || restartsTooSlowly(profile, calibration) ? PILED_FAULTS : FAULT_PAIRS,
+    ),
     ...combinations
       .map((combination) => combination.map(({ nemesis }) => nemesis.name))
       .map((names) => ({
@@ -155,9 +158,15 @@ function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
   return clamp(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
 }
 
-function scenariosOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>, hasNoSuccessor = false) {
-  const able = FAULT_KINDS.filter((kind) => abilities[kind].able);
-  return scriptedScenariosFor(able, hasNoSuccessor, (name) => isBuiltInNemesis(name, catalogue));
+function scriptedCluster(
+  { abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>,
+  hasNoSuccessor = false,
+): ScriptedCluster {
+  return {
+    faults: FAULT_KINDS.filter((kind) => abilities[kind].able),
+    has: (trait) => trait === 'successor' && !hasNoSuccessor,
+    isBuiltIn: (name) => isBuiltInNemesis(name, catalogue),
+  };
 }
 
 function drawSteps(steps: Steps, tempo: number, random: Random, calmMs = 0): Faults {

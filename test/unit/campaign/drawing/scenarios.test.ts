@@ -44,7 +44,12 @@ describe('the table of scenarios', () => {
   it('has one row for each name, and each row names a source that plays it', () => {
     const names = BUILT_IN_SCENARIOS.map(({ name }) => name);
     expect(names).toEqual([...new Set(names)]);
-    const played = [STANDARD_EPISODE_SOURCE, 'test-commands', ...EPISODE_SOURCES.map(({ name }) => name)];
+    const played = [
+      STANDARD_EPISODE_SOURCE,
+      'certifications',
+      'test-commands',
+      ...EPISODE_SOURCES.map(({ name }) => name),
+    ];
     expect(BUILT_IN_SCENARIOS.filter(({ source }) => !played.includes(source))).toEqual([]);
     // That source takes only scenarios that mix.
     expect(BUILT_IN_SCENARIOS.filter(({ source, mixes }) => source === 'many-faults' && !mixes)).toEqual([]);
