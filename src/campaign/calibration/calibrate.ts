@@ -5,12 +5,10 @@ import { type Catalogue, findPlugin, isBuiltInNemesis } from '../../run/catalogu
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { isLeaderless, planRun } from '../../run/plan/plan-run.js';
 import { ownFlagName } from '../../run/record/replay-command.js';
+import { FULL_RATE } from '../runs/observers/timing.js';
 import type { RunRequest } from '../runs/run-request.js';
 import type { RunSummary } from '../runs/run-summary.js';
 import { serverLimitsOf } from './server-limits.js';
-
-/** Operations per second: more than most servers can handle from ten clients. */
-const FULL_RATE = 5000;
 
 /** How long the load runs at the full rate before the first fault. */
 const CALM = '3s';
@@ -85,11 +83,7 @@ export class Calibrator {
 
   /** Records the figures that the calibration run measured. Ignores a run that was stopped early. */
   learn({ stoppedBy, calibration = {} }: RunSummary): void {
-    if (stoppedBy) return;
-    // Drop the measured rate if the user chose one. The run then used the user's rate, so it shows only that the server
-    // keeps up with that rate, not what its maximum is.
-    const { rate: _, ...times } = calibration;
-    this.enter({ ...(this.chosen.rate === undefined ? calibration : times), ...this.chosen.calibration });
+    if (!stoppedBy) this.enter({ ...calibration, ...this.chosen.calibration });
   }
 
   private enter(calibration: Calibration): void {

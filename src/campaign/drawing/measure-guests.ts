@@ -7,7 +7,7 @@ import type { Progress } from '../../run/record/progress.js';
 import { performTrial } from '../../run/trial.js';
 import { withSufficientTimeLimit } from '../calibration/calibrate.js';
 import type { CampaignEnvironment } from '../runs/environment.js';
-import { TimingMeter } from '../runs/observers/timing.js';
+import { calibrationObserver } from '../runs/observers/timing.js';
 import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { RunDrawer } from './draw-run.js';
 import { withRunOptions } from './fresh-run.js';
@@ -61,11 +61,6 @@ export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): 
   return (await (await drawer.possible()).first(seed, drawing, [])).run;
 }
 
-/** The figures by which a hunt scales its runs. Undefined if the nodes never served a client. */
-export function timingOf({ rate: _, ...figures }: Calibration, hasNoLeader: boolean): Calibration | undefined {
-  return figures.answerMs === undefined ? undefined : { ...figures, ...(hasNoLeader && { leaderless: true }) };
-}
-
 /**
  * Measures how fast guests are, and scales the drawer accordingly. It takes one or two in-memory runs that depend only
  * on the seed, so every shard and every resumed campaign gets the same figures, if it has the time.
@@ -86,10 +81,10 @@ export async function measureGuests(
     onProgress: (progress: Progress) => onProgress?.(progress, { number: 0, of: 0, title: 'measuring the nodes' }),
   };
   const measure = async (options: RunOptions) => {
-    const meter = new TimingMeter();
+    const { conclude, ...meter } = calibrationObserver({ options });
     const fromMs = budget?.spentMs() ?? 0;
-    const record = await performTrial(options, { ...environment, onEvent: meter.onEvent });
-    const timing = timingOf(drawer.target.credible(meter.calibration()), drawer.target.declaresNoLeader(options));
+    const record = await performTrial(options, { ...environment, ...meter });
+    const timing = drawer.target.paceIn({ ...conclude(record), options });
     const failing = record.verdict === 'invalid' || record.error ? options : undefined;
     const { ok, fail, info } = record.counts;
     const cost = {

@@ -91,10 +91,19 @@ export class TargetSystem {
     this.scale = this.scaleFor(calibration);
   }
 
-  /** A run without a partition measures a leaderless system. That says nothing if the user has ruled partitions out. */
-  credible(measured: Calibration): Calibration {
-    const { leaderless: _, ...figures } = measured;
-    return allowsAnyOptions('partition', this.givenOptions.nemeses) ? measured : figures;
+  /** The pace that a run has measured. Undefined if the nodes never served a client. */
+  paceIn({
+    calibration = {},
+    options,
+  }: {
+    calibration?: Calibration | undefined;
+    options: RunOptions;
+  }): Calibration | undefined {
+    const { leaderless, ...figures } = calibration;
+    if (figures.answerMs === undefined) return undefined;
+    // A run without a partition seems to have no leader. That says nothing if the user has ruled partitions out.
+    const isCredible = leaderless && allowsAnyOptions('partition', this.givenOptions.nemeses);
+    return { ...figures, ...((isCredible || this.declaresNoLeader(options)) && { leaderless: true }) };
   }
 
   /** A run without faults, with the defaults of the system and its main workload. */

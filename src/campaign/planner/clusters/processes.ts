@@ -1,6 +1,6 @@
 import { CUT_OFF_CHECK } from '../../../results/verdict/cut-off-checks.js';
 import { electionMsOf } from '../../drawing/draw-ranges.js';
-import { measuringRun, timingOf } from '../../drawing/measure-guests.js';
+import { measuringRun } from '../../drawing/measure-guests.js';
 import { REAL_TIME_OVERLAP } from '../run-overlap.js';
 import type { HuntContext, Source } from '../source.js';
 import { type HuntedCluster, scaleRunsToTiming } from './cluster.js';
@@ -27,9 +27,7 @@ export function processCluster(hunt: HuntContext): HuntedCluster {
       return { observes: 'calibration', options: { ...run, timeLimitMs } };
     },
     learn(_turn, _plan, [run]) {
-      const timing =
-        run.calibration &&
-        timingOf(drawer.target.credible(run.calibration), drawer.target.declaresNoLeader(run.options));
+      const timing = drawer.target.paceIn(run);
       if (!timing || run.stoppedBy || run.checks.some(({ checker }) => checker === CUT_OFF_CHECK)) return;
       const measured = [...(state.measured ?? []), timing];
       state.measured = measured.sort((left, right) => electionMsOf(left) - electionMsOf(right));

@@ -19,9 +19,7 @@ export function realServerCluster({ options, drawer: { target } }: HuntContext):
           return measuring;
         },
         learn(_turn, _plan, [run]) {
-          if (!run.calibration) return;
-          const figures = target.declaresNoLeader(run.options) ? run.calibration : target.credible(run.calibration);
-          calibrator.learn({ ...run, calibration: figures });
+          if (run.calibration) calibrator.learn({ ...run, calibration: target.paceIn(run) ?? run.calibration });
         },
       };
     },

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, msFromUs } from '../../../core/kernel/units.js';
 import type { Fault } from '../../../core/ports/faults.js';
 import type { Calibration } from '../../../results/store/calibration.js';
-import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
+import { countEpisodes } from '../../../results/store/run-record.js';
 import type { RunRequest } from '../run-request.js';
 import type { RunObserver } from './observer.js';
 
@@ -119,38 +119,34 @@ export class TimingMeter {
   }
 }
 
-export function calibrationObserver({ options }: RunRequest): RunObserver {
-  if (countEpisodes(options) > 0) return firstEpisodesObserver(options);
-  const meter = new TimingMeter();
-  return { onEvent: meter.onEvent, conclude: () => ({ calibration: meter.calibration() }) };
-}
+/** Operations a second: more than most servers can handle from ten clients. */
+export const FULL_RATE = 5000;
 
-/** How many faults of a run with episodes are measured. */
+/** How many faults of a run with episodes are measured. They are the same in every hunt. */
 export const MEASURED_FAULT_COUNT = 2;
 
-/** Measures only the first faults, which are the same in every hunt. The run's low rate says nothing about the server. */
-function firstEpisodesObserver({ nemeses }: RunOptions): RunObserver {
+/** Measures the pace of any kind of cluster. The kinds differ only in the run that they give it. */
+export function calibrationObserver({ options }: Pick<RunRequest, 'options'>): RunObserver {
   const meter = new TimingMeter();
+  const hasEpisodes = countEpisodes(options) > 0;
   let healed = 0;
   let hasLeader = false;
   return {
     onEvent(event) {
-      if (healed >= MEASURED_FAULT_COUNT) return;
+      if (hasEpisodes && healed >= MEASURED_FAULT_COUNT) return;
       if (event.kind === 'fault' && event.phase === 'heal') healed++;
       if (event.kind === 'status') hasLeader ||= reportsLeading(event.node, event.status);
       meter.onEvent(event);
     },
     conclude() {
-      const { rate: _, leaderless: __, electionMs, ...calibration } = meter.calibration();
-      const waitsForElection = hasLeader && nemeses[0]?.options.until === 'served' && electionMs !== undefined;
-      const isLeaderless = !hasLeader && calibration.answerMs !== undefined;
-      return {
-        calibration: {
-          ...calibration,
-          ...(waitsForElection && { electionMs }),
-          ...(isLeaderless && { leaderless: true }),
-        },
-      };
+      const calibration = meter.calibration();
+      // A lower rate shows only that the cluster keeps up with it.
+      if (options.rate < FULL_RATE) delete calibration.rate;
+      if (!hasEpisodes) return { calibration };
+      // An episode has its fault even if nobody leads, so only the nodes' status tells whether anybody does.
+      if (!hasLeader || options.nemeses[0]?.options.until !== 'served') delete calibration.electionMs;
+      const { leaderless: _, ...figures } = calibration;
+      return { calibration: { ...figures, ...(!hasLeader && figures.answerMs !== undefined && { leaderless: true }) } };
     },
   };
 }

@@ -104,7 +104,9 @@ describe('a hunt with --nemesis', () => {
   });
 
   it('does not take a system for leaderless because it may not cut off the leader', () => {
-    expect(new RunDrawer(listed('kill'), catalogue).target.credible({ leaderless: true })).toEqual({});
+    const { target } = new RunDrawer(listed('kill'), catalogue);
+    const calibration = { answerMs: 5, leaderless: true } as const;
+    expect(target.paceIn({ calibration, options: target.plain(1) })).toEqual({ answerMs: 5 });
   });
 
   it.each<[string, Partial<SearchOptions>, RegExp]>([
