@@ -19,7 +19,7 @@ export async function loadPlugins(
   for (const { error } of all.broken ?? []) session.noteOnce(`Skipped a plugin: ${error.message}`);
   const chosen = (await choose?.(all)) ?? all;
   for (const { kind, name, replacesBuiltIn } of usersPluginsOf(all)) {
-    if (!replacesBuiltIn) continue;
+    if (!replacesBuiltIn || kind === 'scenario') continue;
     const of = ({ systems, workloads, nemeses }: Catalogue) =>
       findPlugin<object>(kind, name, { system: systems, workload: workloads, nemesis: nemeses }[kind]);
     const file = relative(session.folder, fileOf(of(all)) ?? '');

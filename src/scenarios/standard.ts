@@ -23,6 +23,8 @@ export interface StandardScenario extends Scenario {
   readonly variants: readonly Steps[];
 }
 
+const SOURCE = 'standard-scenarios';
+
 const AFTER_ACK = { lastsMs: [10, 100], pausesMs: [700, 1500], rounds: 4 } as const;
 const UNTIL_SERVED = { after: 'calm', until: 'served' } as const;
 const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
@@ -76,9 +78,8 @@ export const TWINNED_LEADER = scenario(
 /** The name of the scenario that pauses threads all over the program's own code. */
 export const SWEEPING_SCENARIO = 'held threads';
 
-/** Orders the names of scenarios so that this one, which costs most, comes last. */
-export function sweepLast(one: string, other: string): number {
-  return Number(one === SWEEPING_SCENARIO) - Number(other === SWEEPING_SCENARIO);
+export function isStandard(scenario: Scenario): scenario is StandardScenario {
+  return scenario.source === SOURCE;
 }
 
 /** What every hunt plays first, in this order. */
@@ -166,7 +167,7 @@ function scenario(
   variants: readonly Steps[],
 ): StandardScenario {
   return {
-    ...defineScenario({ name, source: 'standard-scenarios', weight: 0, needs, variants }),
+    ...defineScenario({ name, source: SOURCE, weight: 0, needs, variants }),
     confirmedBy,
     variants,
   };

@@ -130,7 +130,7 @@ export const certificateSchema = z
       .optional()
       .describe('Where the episodes came from. Only for a server in the simulator.'),
     usersPlugins: usersPluginsSchema.describe(
-      "The systems, workloads and nemeses that the campaign loaded from the user's plugins.",
+      "The systems, workloads, nemeses and scenarios that the campaign loaded from the user's plugins.",
     ),
     build: testedBuildSchema
       .optional()

@@ -66,6 +66,8 @@ export interface DrawRanges {
    */
   readonly recoveryMs: number;
   readonly checkBudgetMs: number;
+  /** For guests: how many times as long as {@link BASELINE_MS} their elections take. */
+  readonly measuredTempo?: number;
   /** @param electionMs the longest election of the system, if its adapter says so */
   tempo(random: Random, electionMs: () => number | undefined): Tempo;
 }
@@ -236,6 +238,7 @@ export function guestRanges(timing: Calibration = {}, tempos = GUEST_TEMPOS): Dr
     clients: { from: 10, to: 30 },
     operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],
     recoveryMs: Math.round(60_000 * clamp({ from: 1, to: 4 }, tempo / 2)),
+    measuredTempo: tempo,
     // Mostly stretch the faults, because the measured election is one of the faster ones.
     tempo: (random) => ({ system: 1, faults: tempo * drawLogUniform(random, { from: 0.9, to: 1.8 }) }),
   };

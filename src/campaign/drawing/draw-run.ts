@@ -3,7 +3,7 @@ import type { Steps } from '../../core/contracts/scenario-steps.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { ALL_STANDARD_SCENARIOS, type StandardScenario, sweepLast } from '../../scenarios/standard.js';
+import { isStandard, type StandardScenario, SWEEPING_SCENARIO } from '../../scenarios/standard.js';
 import { crashShare } from './audits.js';
 import { isScripted } from './chosen-nemeses.js';
 import { CLUSTER_KIND_TRAITS, type ClusterKind, kindOf } from './cluster-kinds.js';
@@ -53,6 +53,11 @@ export class RunDrawer {
     this.table = table ?? scenarioTable(this.target);
   }
 
+  /** False if test commands take their place. */
+  get hasClients(): boolean {
+    return this.kind !== 'simulatedCommands' && this.kind !== 'realCommands';
+  }
+
   possible(): Promise<RunFeasibility> {
     this.surveyed ??= RunFeasibility.of(this.target);
     return this.surveyed;
@@ -68,13 +73,15 @@ export class RunDrawer {
     if (isScripted(this.target.givenOptions.nemeses)) return [];
     const cluster = await this.clusterOf(this.target.plain(0));
     const possible: StandardScenario[] = [];
-    for (const scenario of ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.every(cluster.has))) {
-      const schedule = await cluster.possible.firstOf(scenario.variants);
+    for (const scenario of this.table.filter(isStandard)) {
+      const schedule = scenario.needs.every(cluster.has) && (await cluster.possible.firstOf(scenario.variants));
       if (schedule) possible.push({ ...scenario, variants: [schedule] });
     }
     if (!cluster.has('peer-messages')) return possible;
     // The messages show a wrong election or commit at once, so the cheap scenarios for those precede the costliest one.
-    return possible.toSorted((one, other) => sweepLast(one.name, other.name));
+    return possible.toSorted(
+      (one, other) => Number(one.name === SWEEPING_SCENARIO) - Number(other.name === SWEEPING_SCENARIO),
+    );
   }
 
   /** Whether the cluster has what the scenario needs, and can have all faults of some variant. */
@@ -155,7 +162,7 @@ export class RunDrawer {
     const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits };
     const run = freshRun(target, CLUSTER_KIND_TRAITS[this.kind].outline?.(outline, target, random) ?? outline, random);
     const processors = cluster.possible.hasProcessors && !hasDefaults && random.fork('processors').pick(PROCESSORS);
-    return { run: { ...run, ...(processors && { processors }) }, scenarios: names, hasTinyLimits };
+    return { run: { ...run, ...(processors && { processors }) }, scenarios: names, steps: schedule, hasTinyLimits };
   }
 
   /** Like {@link draw}, and names the scenarios that it took. @throws AssayError if no run is possible */

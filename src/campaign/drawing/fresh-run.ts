@@ -54,6 +54,8 @@ export interface DrawnRun {
   readonly run: RunOptions;
   /** Absent if the run repeats the faults of another, so that no scenario gets credit for it. */
   readonly scenarios?: readonly string[];
+  /** The steps of those scenarios. The run lacks any that are impossible with its options. */
+  readonly steps?: Steps;
   /** Whether its system's limits are so small that a node soon needs a snapshot. */
   readonly hasTinyLimits?: boolean | undefined;
 }

@@ -79,13 +79,10 @@ function findScenario(name: string, catalogue: Catalogue): Scenario {
 
 /** A run with every step of one variant. Undefined if the cluster can have none. */
 export async function drawWhole(scenario: Scenario, drawer: RunDrawer, seed: number): Promise<RunOptions | undefined> {
-  const cluster = await drawer.clusterOf(drawer.target.plain(seed));
+  if (!(await drawer.canPlay(scenario))) return undefined;
   for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
-    const ownSeed = hash32(`scenario ${attempt}`, seed % 0x1_0000_0000);
-    const random = new Random(ownSeed);
-    const steps = await cluster.possible.firstOf(random.shuffle(variantsOf(scenario, cluster, random)));
-    if (!steps) continue;
-    const { run, scenarios = [] } = await drawer.drawScenario({ ...scenario, variants: [steps] }, ownSeed);
+    const ownSeed = attempt === 0 ? seed : hash32(`scenario ${attempt}`, seed % 0x1_0000_0000);
+    const { run, scenarios = [], steps = [] } = await drawer.drawScenario(scenario, ownSeed);
     if (scenarios.includes(scenario.name) && hasAll(run, steps)) return { ...run, seed };
   }
   return undefined;

@@ -1,10 +1,10 @@
 import { type ClusterTrait, defineScenario, type Scenario } from '../../core/contracts/scenario.js';
 import type { Steps } from '../../core/contracts/scenario-steps.js';
 import type { Random } from '../../core/kernel/random.js';
-import { STANDARD_EPISODE_SOURCE } from '../../results/store/sources.js';
 import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { CERTIFICATIONS } from '../../scenarios/scripted-scenarios.js';
+import { isStandard } from '../../scenarios/standard.js';
 import { chosenSchedules, withAnyOptions } from './any-nemesis.js';
 import { checkedScenario } from './checked-scenario.js';
 import { isScripted } from './chosen-nemeses.js';
@@ -54,8 +54,8 @@ function losesRows(source: string, target: TargetSystem): boolean {
 }
 
 /** Whether hunts or certifications promise to play it. It then has its own turn, and no user's scenario replaces it. */
-export function isFixed({ source }: Scenario): boolean {
-  return source === STANDARD_EPISODE_SOURCE || source === CERTIFICATIONS;
+export function isFixed(scenario: Scenario): boolean {
+  return isStandard(scenario) || scenario.source === CERTIFICATIONS;
 }
 
 /** A table in which every run takes one of these variants. */

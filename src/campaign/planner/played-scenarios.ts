@@ -1,12 +1,6 @@
 import { countEpisodes } from '../../results/store/run-record.js';
 import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
-import {
-  ALL_STANDARD_SCENARIOS,
-  STANDARD_SCENARIOS,
-  type StandardScenario,
-  SWEEPING_SCENARIO,
-  sweepLast,
-} from '../../scenarios/standard.js';
+import { ALL_STANDARD_SCENARIOS, STANDARD_SCENARIOS, type StandardScenario } from '../../scenarios/standard.js';
 import { pausesThreads } from '../drawing/audits.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
@@ -124,7 +118,9 @@ export class PlayedScenarios {
     const possible = await drawer.possibleScenarios();
     state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
     // Reports and the forecast have them in the order in which they are played.
-    if (possible.at(-1)?.name === SWEEPING_SCENARIO) state.all?.sort(sweepLast);
+    const due = possible.map(({ name }) => name).filter((name) => state.all?.includes(name));
+    const order = [...due];
+    state.all &&= state.all.map((name) => (due.includes(name) && order.shift()) || name);
     return possible;
   }
 }

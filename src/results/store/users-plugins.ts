@@ -1,7 +1,8 @@
 import { z } from 'zod';
 
 const usersPluginSchema = z.object({
-  kind: z.enum(['system', 'workload', 'nemesis']),
+  /** Only a certification lists scenarios. A run has just their steps. */
+  kind: z.enum(['system', 'workload', 'nemesis', 'scenario']),
   name: z.string(),
   /** Whether Assay has a built-in plugin with this name. */
   replacesBuiltIn: z.boolean().optional(),

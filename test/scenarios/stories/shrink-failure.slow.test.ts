@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import { readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { type ShrinkSettings, shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
 import { failureInRun } from '../../../src/campaign/strategies/prove-fix/tried-failures.js';
@@ -58,6 +59,40 @@ function changing(optionsOf: (run: number, isStored: boolean) => Record<string, 
 const inRealTime = (backend: Backend): Backend => ({ ...backend, name: 'other', traits: REAL_TIME_TRAITS });
 
 describe('a failure that a campaign found', () => {
+  it('keeps a pause with until=deposed beyond the election, although its own duration is shorter', async () => {
+    const environment = {
+      // A client sees this bug only if another node has led meanwhile.
+      catalogue: withoutTraceCheckers(all),
+      store: new ResultsStore(temporaryFolder()),
+      signal: new AbortController().signal,
+    };
+    const pause = {
+      target: 'leader',
+      until: 'deposed',
+      resume: 'requests-first',
+      duration: '400ms',
+      interval: '500ms',
+    };
+    const options = runOptions({
+      system: 'raft',
+      systemOptions: { mutant: 'read-leader-local' },
+      nodes: 3,
+      seed: 1,
+      timeLimitMs: 4000,
+      rate: 50,
+      concurrency: 60,
+      workloadOptions: { keys: '1' },
+      nemeses: [{ name: 'pause', options: pause }],
+    });
+    const found = await performTrial(options, environment);
+    const stale = firstFailureOf(found) ?? expect.unreachable();
+    const { story } = await shrinkFailure(found, stale, { ...environment, keptOptions: ['mutant'], tellsStory: true });
+    const told = await environment.store.open(story?.runId ?? '').readRecord();
+    console.log(stale, story, JSON.stringify(told.options.schedule?.faults));
+    expect(firstFailureOf(told)).toMatchObject(stale);
+    expect(told.options.schedule?.faults).toMatchObject([{ fault: { kind: 'pause' } }]);
+  });
+
   it('gets a run with simpler options and a schedule with its story, and nothing else is stored', async () => {
     const { found, store, shrink } = await foundOn(simBackend);
     const { smallest, story, headline } = await shrink();

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { drawNamedScenario } from '../../../src/campaign/drawing/one-scenario.js';
@@ -113,6 +114,13 @@ describe('a hunt', () => {
     expect(record.leftOut.find((text) => text.startsWith('your scenario mine ('))).toContain(reason);
   });
 
+  it("begins with a standard scenario even if the user's has its name, and then plays the user's", async () => {
+    const runs: RunOptions[] = [];
+    await hunt(RAFT, { ...(await recording(await loaded(MARKED, 'a cut-off leader'), runs)), runs: 14 });
+    expect(runs[0]?.nemeses[0]).toMatchObject({ name: 'partition', options: { shape: 'isolate-leader' } });
+    expect(runs.some(isMarked)).toBe(true);
+  });
+
   it("of a server plays the user's scenario in its third run", async () => {
     const runs: RunOptions[] = [];
     const environment = await recording(withImaginaryServers(await loaded(MARKED)), runs);
@@ -142,6 +150,14 @@ describe('a certification', () => {
     [{ variedRuns: 0 }, 'no randomized run'],
   ])('with %j lists it as not tested', async (options, reason) => {
     expect(await planned(options)).toMatchObject({ titles: [], leftOut: [expect.stringContaining(reason)] });
+  });
+
+  it.each([
+    [1, true],
+    [0, false],
+  ])("with %i randomized runs names it among its certificate's plugins: %s", async (variedRuns, isNamed) => {
+    const { folder } = await certify({ ...SMALL, variedRuns }, await recording(await loaded(MARKED), []));
+    expect(/Plugins\W+scenario mine/.test(readFileSync(join(folder, 'certificate.txt'), 'utf8'))).toBe(isNamed);
   });
 
   it('refuses a wrong scenario even without randomized runs', async () => {

@@ -1,8 +1,5 @@
-import { clamp } from '../../../core/kernel/bounds.js';
 import { CUT_IN_FLIGHT, UNEVEN_FOLLOWERS } from '../../../scenarios/busy.js';
-import { BASELINE_MS } from '../../calibration/server-limits.js';
 import { withEpisodes, withFewKeys } from '../../drawing/draw-episodes.js';
-import { electionMsOf, SERVER_TEMPOS } from '../../drawing/draw-ranges.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
 import { MIXED_RUNS, type ProposedRun, type SourceContext } from './episode-source.js';
 import { sparseRun } from './sparse-run.js';
@@ -24,7 +21,7 @@ export async function busyRunOfLargestCluster(context: SourceContext): Promise<P
   const run = sparseRun(target, { ...SHORT, nodes, seed, recoveryMs: target.scale.recoveryMs });
   const hasKeys = withFewKeys(run, target.workloadOf(run)) !== undefined;
   if (nodes < 5 || !hasKeys || !has('leader') || !(await possible.firstOf([CUT_IN_FLIGHT]))) return [];
-  const tempo = clamp(SERVER_TEMPOS, electionMsOf(target.timing ?? {}) / BASELINE_MS);
+  const { measuredTempo: tempo = 1 } = target.scale;
   // One episode may miss the moment, and a second costs less than another start.
   const episodes = [[UNEVEN_FOLLOWERS], [UNEVEN_FOLLOWERS], CUT_IN_FLIGHT].map((steps) => ({
     nemeses: steps.map((step) => drawNemesis(step, random, { tempo })).map(({ name, options }) => ({ name, options })),

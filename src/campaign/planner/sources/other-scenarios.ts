@@ -1,19 +1,17 @@
 import type { Scenario } from '../../../core/contracts/scenario.js';
 import { Random } from '../../../core/kernel/random.js';
-import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
+import { drawWhole } from '../../drawing/one-scenario.js';
 import { isDrawn, isFixed, isLeftOut, OTHER_SCENARIOS } from '../../drawing/scenario-table.js';
 import type { Search } from '../search.js';
-import type { Plan, Source } from '../source.js';
+import type { Source } from '../source.js';
 
 /** One run in this many. It has no factor in common with the number of lanes, so that each lane gets its share. */
 export const OTHER_SCENARIOS_EVERY = 13;
 
 /** Gives a turn to each scenario that the cluster can have, but that its random runs do not draw. */
 export function otherScenarios({ drawer, options, remembered, avoidance, episodes }: Search): Source | undefined {
-  const { target } = drawer;
-  const { givenOptions, catalogue } = target;
-  if (episodes || hasTestCommands(givenOptions, catalogue) || isLeftOut(OTHER_SCENARIOS, target)) return undefined;
+  if (episodes || !drawer.hasClients || isLeftOut(OTHER_SCENARIOS, drawer.target)) return undefined;
   let listed: Promise<Scenario[]> | undefined;
   return {
     async next({ number, seed }) {
@@ -27,9 +25,9 @@ export function otherScenarios({ drawer, options, remembered, avoidance, episode
       );
       const all = await listed;
       const due = all[(number / OTHER_SCENARIOS_EVERY - 1) % all.length];
-      const plan = due && (await planWith(due, drawer, seed));
-      if (!plan || avoidance.mayRepeat(number, plan.options)) return undefined;
-      return (await avoidance.of(number, seed, plan.options)) === plan.options ? plan : undefined;
+      const run = due && (await drawWhole(due, drawer, seed));
+      if (!run || avoidance.mayRepeat(number, run) || (await avoidance.of(number, seed, run)) !== run) return undefined;
+      return { options: run, origins: [{ source: due.source, name: due.name }] };
     },
   };
 }
@@ -40,12 +38,4 @@ async function undrawnScenarios(drawer: RunDrawer): Promise<Scenario[]> {
   for (const each of drawer.table)
     if (!isFixed(each) && !isDrawn(each, cluster) && (await drawer.canPlay(each))) undrawn.push(each);
   return undrawn;
-}
-
-/** A run without episodes that plays only this scenario. Undefined if the cluster cannot have it. */
-export async function planWith(scenario: Scenario, drawer: RunDrawer, seed: number): Promise<Plan | undefined> {
-  const { name, source } = scenario;
-  if (!(await drawer.canPlay(scenario))) return undefined;
-  const { run, scenarios = [] } = await drawer.drawScenario(scenario, seed);
-  return scenarios.includes(name) ? { options: run, origins: [{ source, name }] } : undefined;
 }

@@ -1,12 +1,11 @@
 import { Random } from '../../../core/kernel/random.js';
 import { countEpisodes } from '../../../results/store/run-record.js';
 import { chosenSchedules } from '../../drawing/any-nemesis.js';
-import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
+import { drawWhole } from '../../drawing/one-scenario.js';
 import { ownNemesesOf, usersScenariosOf, usersWorkloadsOf } from '../../drawing/users-plugins.js';
 import type { Search } from '../search.js';
 import type { Plan, Source } from '../source.js';
-import { planWith } from './other-scenarios.js';
 
 const COUNTED = ['ownWorkloads', 'ownNemeses', 'ownScenarios'] as const;
 
@@ -26,7 +25,7 @@ export function ownPlugins({ drawer, record, overlap, standard, avoidance, episo
   return {
     async next({ number, seed }) {
       // The sources of episodes and of test commands give these turns themselves.
-      if (episodes || hasTestCommands(target.givenOptions, target.catalogue)) return undefined;
+      if (episodes || !drawer.hasClients) return undefined;
       const index = overlap.ahead === Infinity ? runsAfterScenarios++ : number - 1 - (await standard.opening()).length;
       const plan = await ownPluginRun(drawer, index, seed);
       return plan && { ...plan, options: await avoidance.of(number, seed, plan.options) };
@@ -65,6 +64,9 @@ async function ownPluginRun(drawer: RunDrawer, index: number, seed: number): Pro
     const [steps = []] = chosenSchedules([{ name, options: {} }], target.catalogue, new Random(seed));
     return { options: await drawer.drawWith(steps, seed) };
   });
-  const ofScenarios = usersScenariosOf(drawer).map((scenario) => () => planWith(scenario, drawer, seed));
+  const ofScenarios = usersScenariosOf(drawer).map((scenario) => async () => {
+    const options = await drawWhole(scenario, drawer, seed);
+    return options && { options, origins: [{ source: scenario.source, name: scenario.name }] };
+  });
   return await [...ofWorkloads, ...ofNemeses, ...ofScenarios][index]?.();
 }

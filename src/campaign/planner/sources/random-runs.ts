@@ -2,7 +2,6 @@ import type { Scenario } from '../../../core/contracts/scenario.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import { Random } from '../../../core/kernel/random.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
-import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { DrawnRun } from '../../drawing/fresh-run.js';
 import { goldenRatioPosition, reweighted } from '../../drawing/swarm.js';
 import { followAssertion, stillRareAssertions } from '../follow-ups/rare-assertions.js';
@@ -38,7 +37,6 @@ export function randomRuns(search: Search): Source | undefined {
 class RandomRuns implements Source {
   /** The coverage points that each lane has reached. */
   private readonly lanes: Set<string>[];
-  private readonly hasClients: boolean;
   private readonly table: readonly Scenario[];
 
   constructor(private readonly search: Search) {
@@ -46,7 +44,6 @@ class RandomRuns implements Source {
     this.table = drawer.table.map((each) =>
       remembered.isEmpty || remembered.tried(each.name) > 0 ? each : { ...each, weight: UNTRIED_FACTOR * each.weight },
     );
-    this.hasClients = !hasTestCommands(drawer.target.givenOptions, drawer.target.catalogue);
     this.lanes = Array.from({ length: overlap.lanes }, () => new Set());
     for (const { run, reached = [] } of state.leads)
       for (const each of reached) this.lanes[laneOf(overlap, run)]?.add(each);
@@ -100,12 +97,12 @@ class RandomRuns implements Source {
     const followUp = followSuspect(drawer, state.suspects ?? [], random, seed);
     if (followUp) return { run: await followUp };
     if (leads.length === 0 || !random.chance(overlap.varied)) {
-      if (!this.hasClients) return mixedCommandRun(drawer, random, seed);
+      if (!drawer.hasClients) return mixedCommandRun(drawer, random, seed);
       const successes = leads.flatMap(({ families }) => (families ? [families] : []));
       return drawer.firstPossible(seed, { table: reweighted(this.table, successes.slice(-RECENT_LEADS)), first });
     }
     const lead = random.pick(leads);
-    if (!this.hasClients) return { run: { ...lead.options, seed } };
+    if (!drawer.hasClients) return { run: { ...lead.options, seed } };
     const aimed = drawer.kind === 'untraced' ? aimAtMessageOrder(drawer, lead, random, seed) : undefined;
     return { run: await (aimed ?? drawer.vary(lead.options, seed)) };
   }

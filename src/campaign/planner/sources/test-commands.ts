@@ -9,7 +9,6 @@ import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { chosenSchedules, withAnyOptions } from '../../drawing/any-nemesis.js';
 import { isScripted } from '../../drawing/chosen-nemeses.js';
-import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import type { DrawnRun } from '../../drawing/fresh-run.js';
 import { drawFaults } from '../../drawing/fresh-run.js';
@@ -39,8 +38,8 @@ interface Faults {
 
 /** The first runs with test commands. They are short and have no episodes, since only the commands know what the cluster has stored. */
 export function testCommandRuns({ drawer, state }: Search): Source | undefined {
-  const { givenOptions, catalogue } = drawer.target;
-  if (!hasTestCommands(givenOptions, catalogue)) return undefined;
+  if (drawer.hasClients) return undefined;
+  const { givenOptions } = drawer.target;
   return {
     async next({ number, seed }) {
       const first = (await possibleFaults(drawer))[number - 1];
@@ -103,8 +102,16 @@ async function runWith(
   throw new AssayError('bad-option', `no run of ${target.system.name} is possible with these options`);
 }
 
+const surveyed = new WeakMap<RunDrawer, Promise<readonly Faults[]>>();
+
 /** Assay's faults without the nemeses that this cluster cannot have, and the user's own scenarios and nemeses. */
-async function possibleFaults(drawer: RunDrawer): Promise<Faults[]> {
+function possibleFaults(drawer: RunDrawer): Promise<readonly Faults[]> {
+  const faults = surveyed.get(drawer) ?? surveyFaults(drawer);
+  surveyed.set(drawer, faults);
+  return faults;
+}
+
+async function surveyFaults(drawer: RunDrawer): Promise<Faults[]> {
   const cluster = await drawer.clusterOf(drawer.target.plain(0));
   const { possible } = cluster;
   const { catalogue, traits, givenOptions } = drawer.target;

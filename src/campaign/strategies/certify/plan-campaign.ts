@@ -1,4 +1,5 @@
 import { wordsOf } from '../../../core/contracts/node-words.js';
+import { LEFT_OUT_SCENARIO } from '../../../core/contracts/scenario.js';
 import type { System } from '../../../core/contracts/system.js';
 import { toleranceOf } from '../../../core/contracts/tolerance.js';
 import { runsServers } from '../../../core/contracts/traits.js';
@@ -32,6 +33,7 @@ import {
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { unplayableScenarios } from '../../drawing/one-scenario.js';
+import { isBuiltInScenario } from '../../drawing/scenario-table.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { type CampaignStep, stepFor, withOfferedOptions } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
@@ -150,7 +152,10 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const used = steps.map((step) => pluginNamesOf(step.options));
   const workloads = [...used.flatMap((names) => names.workloads), ...(needs?.workloads ?? [])];
   const nemeses = [...used.flatMap((names) => names.nemeses), ...(needs?.nemeses ?? [])];
-  const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
+  const usersPlugins = [
+    ...usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue),
+    ...usersScenariosIn(catalogue, leftOut),
+  ];
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system, usualRuns);
   const words = wordsOf(system, systemOptions);
@@ -159,6 +164,13 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const ordered = [...steps, ...randomized.steps].sort((one, other) => placeOf(one) - placeOf(other));
   const { drawers } = randomized;
   return { options, command, words, catalogue, usersPlugins, steps: ordered, faults, drawers, needs, leftOut };
+}
+
+/** The user's scenarios that the certification sets out to play. */
+function usersScenariosIn({ scenarios }: Catalogue, leftOut: readonly string[]): UsersPlugin[] {
+  return [...(scenarios?.keys() ?? [])]
+    .filter((name) => !leftOut.some((text) => text.startsWith(`${LEFT_OUT_SCENARIO}${name} (`)))
+    .map((name) => ({ kind: 'scenario', name, ...(isBuiltInScenario(name) && { replacesBuiltIn: true }) }));
 }
 
 /** The backend in which the system is a server whose runs play episodes. Undefined if there is none. */
