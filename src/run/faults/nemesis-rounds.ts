@@ -287,6 +287,9 @@ export class NemesisRounds {
       if (meets) await this.injectAfterMeeting(planned, episode, injected, meetings);
       for (const fault of meets ? [] : episode.faults) {
         requireDeclared(planned, fault);
+        // While the round's cut was probed, another nemesis may have removed the node. A second heal would wipe a voter.
+        const followsCut = injected.length > 0 && injected.every((each) => 'links' in each.fault);
+        if (followsCut && fault.kind === 'remove-member' && this.injector.isBlocked(fault)) continue;
         const injection = this.injector.inject(
           planned.nemesis.name,
           fault,
