@@ -1,7 +1,6 @@
 import type { NightLog } from '../../results/store/night-log.js';
-import { STANDARD_EPISODE_SOURCE } from '../../results/store/sources.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
-import { isDrawn, isLeftOut, OTHER_SCENARIOS } from '../drawing/scenario-table.js';
+import { isDrawn, isFixed, isLeftOut, OTHER_SCENARIOS } from '../drawing/scenario-table.js';
 import { sourcesFor } from './episodes/shares.js';
 import type { Search } from './search.js';
 import { OTHER_SCENARIOS_EVERY } from './sources/other-scenarios.js';
@@ -23,7 +22,7 @@ async function ofRuns(drawer: RunDrawer): Promise<NightLog['scenarios']> {
   const drawn = { names: [] as string[], share: 1 };
   const others = { names: [] as string[], share: 1 / OTHER_SCENARIOS_EVERY };
   for (const each of drawer.table)
-    if (each.source !== STANDARD_EPISODE_SOURCE && (await drawer.canPlay(each)))
+    if (!isFixed(each) && (await drawer.canPlay(each)))
       (isDrawn(each, cluster) ? drawn : others).names.push(each.name);
   return isLeftOut(OTHER_SCENARIOS, drawer.target) ? [drawn] : [drawn, others];
 }
