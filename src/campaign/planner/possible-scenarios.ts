@@ -22,7 +22,6 @@ async function ofRuns(drawer: RunDrawer): Promise<NightLog['scenarios']> {
   const drawn = { names: [] as string[], share: 1 };
   const others = { names: [] as string[], share: 1 / OTHER_SCENARIOS_EVERY };
   for (const each of drawer.table)
-    if (!isFixed(each) && (await drawer.canPlay(each)))
-      (isDrawn(each, cluster) ? drawn : others).names.push(each.name);
+    if (!isFixed(each) && (await drawer.canPlay(each))) (isDrawn(each, cluster) ? drawn : others).names.push(each.name);
   return isLeftOut(OTHER_SCENARIOS, drawer.target) ? [drawn] : [drawn, others];
 }

@@ -88,9 +88,10 @@ describe('a failure that a campaign found', () => {
     const stale = firstFailureOf(found) ?? expect.unreachable();
     const { story } = await shrinkFailure(found, stale, { ...environment, keptOptions: ['mutant'], tellsStory: true });
     const told = await environment.store.open(story?.runId ?? '').readRecord();
-    console.log(stale, story, JSON.stringify(told.options.schedule?.faults));
     expect(firstFailureOf(told)).toMatchObject(stale);
-    expect(told.options.schedule?.faults).toMatchObject([{ fault: { kind: 'pause' } }]);
+    const { faults = [] } = told.options.schedule ?? {};
+    expect(faults).toMatchObject([{ fault: { kind: 'pause' } }]);
+    expect(Number(faults[0]?.untilUs) - Number(faults[0]?.fromUs)).toBeGreaterThan(600_000);
   });
 
   it('gets a run with simpler options and a schedule with its story, and nothing else is stored', async () => {
