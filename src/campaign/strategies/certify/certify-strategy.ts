@@ -30,6 +30,7 @@ import { userOverridesIn } from './server-steps.js';
 /** Makes the planned runs of a certification, and further ones if these tested too little. */
 export class CertifyStrategy implements Strategy {
   readonly rules = CERTIFICATION_RULES;
+  private readonly plan: CampaignPlan;
   /** The steps of this shard. */
   private readonly steps: readonly CampaignStep[];
   private readonly calibrator: Calibrator;
@@ -47,7 +48,10 @@ export class CertifyStrategy implements Strategy {
     private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
   ) {
     const { budgetMs } = environment;
-    this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
+    // The plan in the record counts. An older version of Assay may have written it.
+    this.plan = record.plan as CampaignPlan;
+    const own = new Set(this.plan.runs.filter((_, index) => isOfShard(index, record.shard)).map(({ title }) => title));
+    this.steps = planned.steps.filter(({ title }) => own.has(title));
     this.calibrator = new Calibrator(record, userOverridesIn(planned.options, planned.catalogue), planned.catalogue);
     for (const step of this.steps.filter(({ paced }) => paced?.label === FAULT_PAIRS_LABEL))
       this.notePairsLeftOut(step);
@@ -62,7 +66,7 @@ export class CertifyStrategy implements Strategy {
     };
     this.forecast = new CertificationForecast(pacedSteps, record, environment.jobs ?? 1);
     const onRun = (run: RunSummary) => this.learn(run, false);
-    this.gathering = planned.needs && new EpisodeGathering(record, planned.needs, planned, environment, onRun);
+    this.gathering = this.plan.needs && new EpisodeGathering(record, this.plan.needs, planned, environment, onRun);
     this.ahead = this.gathering?.ahead ?? Number.POSITIVE_INFINITY;
   }
 
@@ -73,7 +77,7 @@ export class CertifyStrategy implements Strategy {
   isComplete(): boolean {
     const made = finishedRunTitles(this.record);
     const isOpen = this.record.runs.some(isRepeatedByResume) || this.steps.some(({ title }) => !made.has(title));
-    const { needs } = this.planned;
+    const { needs } = this.plan;
     if (needs && !isNothingMissing(missingEvidenceOf(needs, this.record)) && !hasNewViolation(this.record))
       return false;
     return !isOpen && (!needs || this.record.finished) && this.forEvidence(true).next().done === true;
@@ -196,7 +200,7 @@ export class CertifyStrategy implements Strategy {
     const { record, planned } = this;
     const steps = this.steps.filter(({ drawn }) => !drawn).map((step) => this.paced(step));
     const isUnmeasured = steps.some(({ paced }) => paced) && record.calibration === undefined;
-    const faults: CampaignPlan['faults'] = isAllMade && !record.shard && !isUnmeasured ? planned.faults : [];
+    const faults: CampaignPlan['faults'] = isAllMade && !record.shard && !isUnmeasured ? this.plan.faults : [];
     for (let hasTime = true; hasTime; ) {
       const step = nextForEvidence(steps, faults, record, planned.catalogue);
       if (step === undefined) return;

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { AssayError } from '../../../core/kernel/errors.js';
-import { type CampaignPlan, campaignPlanSchema } from '../../../results/store/campaign-record.js';
+import { type CampaignPlan, type CampaignRecord, campaignPlanSchema } from '../../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../../results/store/open-campaign.js';
 import { ResultsStore } from '../../../results/store/results.js';
 import { findSystem } from '../../../run/catalogue/catalogue.js';
@@ -9,7 +9,7 @@ import { optionsAtDefault, parseOptions } from '../../../run/catalogue/parse-opt
 import { withCalibration } from '../../calibration/calibrate.js';
 import { buildOfCampaign } from '../../certificate/current-build.js';
 import { resumedBuild } from '../../certificate/one-build.js';
-import { requireJobs, runCampaign } from '../../loop/campaign.js';
+import { isOfShard, requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
 import type { CampaignEnvironment, StoredCampaign } from '../../runs/environment.js';
 import { isInterrupted, matrixCellOf } from '../../runs/run-summary.js';
@@ -68,8 +68,8 @@ export async function certify(
 
 /**
  * Continues a campaign that was interrupted or that had too little time, with its own options. Runs that the harness did
- * not complete are repeated, unless they found a violation. If this version of Assay needs other runs for the profile,
- * the campaign takes the new plan, and keeps the runs that it has made.
+ * not complete are repeated, unless they found a violation. If this version of Assay cannot make one of its runs,
+ * the campaign takes today's plan, and keeps the runs that it has made.
  *
  * @param name the campaign's id, the beginning of an id, its folder, or `latest`
  * @throws AssayError if there is no such campaign, if nothing is left to do, or if the program or the plugins have changed since
@@ -88,15 +88,16 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     const parts = await buildOfCampaign(planned.options, planned.catalogue);
     const build = await resumedBuild(record, parts, dirname(folder.path), planned.catalogue);
     const now = planOf(planned);
-    const isReplanned = fixedPartOf(now) !== fixedPartOf(plan);
-    const isChanged = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
+    // Shards merge only if their plans are equal, so the stored one stays if it can.
+    const isReplanned = !canComplete(record, plan, now);
+    const variedIn = ({ runs }: CampaignPlan) => JSON.stringify(runs.filter(({ varied }) => varied));
+    const isChanged = isReplanned || variedIn(now) !== variedIn(plan);
     const dropped = `some of the ${isReplanned ? '' : 'randomized '}runs that were first planned (this version of Assay chooses different ones)`;
     const leftOut = [
       ...planned.leftOut,
       ...unfiredScenarios(record).map(unfiredScenarioNote),
       ...(isChanged ? [dropped] : []),
     ];
-    // Shards merge only if their plans are equal, so the stored one stays if it can.
     const replanned = isReplanned && { plan: now, runs: record.runs.filter((run) => !isInterrupted(run)) };
     const draft = { ...record, ...replanned, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
@@ -108,9 +109,12 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
   });
 }
 
-/** A plan without the options of its randomized runs, which older versions stored. */
-function fixedPartOf({ runs, faults, needs }: CampaignPlan): string {
-  return JSON.stringify([runs.map((run) => (run.varied ? run.title : run)), faults, needs]);
+/** Whether today's plan has each run that the campaign may still have to make for its stored plan. */
+function canComplete({ runs, varied = [], shard }: CampaignRecord, stored: CampaignPlan, now: CampaignPlan): boolean {
+  const settled = [...varied, ...runs.filter(({ verdict }) => verdict !== 'unknown')];
+  const titles = new Set([...now.runs, ...settled].map(({ title }) => title));
+  const own = stored.runs.filter((_, index) => isOfShard(index, shard));
+  return stored.needs?.backend === now.needs?.backend && own.every(({ title }) => titles.has(title));
 }
 
 /** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */

@@ -159,7 +159,6 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system, usualRuns);
   const words = wordsOf(system, systemOptions);
-  // Shards divide the steps by their order.
   const placeOf = (step: CampaignStep) => options.backends.indexOf(step.options.backend);
   const ordered = [...steps, ...randomized.steps].sort((one, other) => placeOf(one) - placeOf(other));
   const { drawers } = randomized;

@@ -37,6 +37,13 @@ describe.each(['sim', 'real'])('a certification in %s', (backend) => {
     expect(record.leftOut.join()).not.toContain('first planned');
   });
 
+  it('for which an older version planned fewer runs keeps that plan, so that its shards still merge', async () => {
+    const { record, plan, titles } = await resumedWith(({ runs }) => runs.slice(0, -1), { backends: [backend] });
+    const older = { ...plan, runs: plan.runs.slice(0, -1) };
+    expect(titles).toEqual(titlesOf(older));
+    expect(record).toMatchObject({ verdict: 'valid', plan: older });
+  });
+
   it('for which an older version planned other runs gets all that the profile needs, makes no run twice, and says so', async () => {
     const older = {
       title: `register × kill + partition (${backend})`,
