@@ -50,7 +50,7 @@ describe.skipIf(await lacksSupervisor())('a crash without a panic', () => {
     const project = newProject();
     await project.build(how);
     expect(await project.assay(`${HUNT} 1`)).toMatch(/^1: Bugs: 1 new/);
-    const bug = readdirSync(project.path('bugs')).find((name) => name !== 'nights.json') ?? '';
+    const bug = readdirSync(project.path('bugs')).find((name) => !name.endsWith('.json')) ?? '';
     writeFileSync(project.path('bugs', bug, 'reason.txt'), 'Later.');
     expect(await project.assay('replay bugs')).toMatch(/^0: /);
     return project;

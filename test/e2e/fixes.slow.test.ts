@@ -38,7 +38,7 @@ class Project {
   }
 
   get bug(): string {
-    return readdirSync(this.path('bugs')).find((name) => name !== 'nights.json') ?? '';
+    return readdirSync(this.path('bugs')).find((name) => !name.endsWith('.json')) ?? '';
   }
 
   get schedule(): string {

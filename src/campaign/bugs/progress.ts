@@ -9,6 +9,9 @@ import { pointOfFunction } from '../unusual/points.js';
 /** Something counts as lost if so many `nights` have reached it, and the latest `missed` ones have not. */
 const LOST = { nights: 3, missed: 3, mostNamed: 20 } as const;
 
+/** Runs differ so much in their options that the mean recovery of fewer says nothing. */
+const LEAST_RECOVERIES = 20;
+
 /** How far all nights have come. @param memory with this night */
 export function progressOf(memory: HuntMemory, record: CampaignRecord, log: NightLog): NightProgress {
   const { played, build, points, situations, cpuMs, sinceNewMs } = memory;
@@ -26,18 +29,20 @@ export function progressOf(memory: HuntMemory, record: CampaignRecord, log: Nigh
   const { runs, sumOfLogs } = log.recoveries;
   return {
     nights: memory.nights,
-    scenarios: {
-      tried: scenarios.filter((name) => played[name] !== undefined).length,
-      onThisBuild: scenarios.filter((name) => played[name] === build).length,
-      of: scenarios.length,
-    },
+    ...(log.scenarios.length > 0 && {
+      scenarios: {
+        tried: scenarios.filter((name) => played[name] !== undefined).length,
+        onThisBuild: scenarios.filter((name) => played[name] === build).length,
+        of: scenarios.length,
+      },
+      restMs: timeForRest(memory, record, log, standard),
+    }),
     functions: functions.filter(({ seen }) => seen).length,
     situations: Object.keys(situations).length,
     cpuMs,
     sinceNewMs,
-    restMs: timeForRest(memory, record, log, standard),
     electionMs: record.hunt?.timing?.electionMs,
-    recoveryMs: runs > 0 ? Math.round(Math.expm1(sumOfLogs / runs)) : undefined,
+    recoveryMs: runs >= LEAST_RECOVERIES ? Math.round(Math.expm1(sumOfLogs / runs)) : undefined,
     ...(lost.length > 0 && {
       lost: { count: lost.length, names: lost.slice(0, LOST.mostNamed).map(({ name }) => name) },
     }),

@@ -14,7 +14,7 @@ import {
 import type { NightLog } from '../../results/store/night-log.js';
 import { scenarioOutcomesOf } from '../../results/verdict/scenario-outcomes.js';
 import { pointOfFunction, pointOfHash, pointOfSign } from '../unusual/points.js';
-import { forBuild } from './recall.js';
+import { huntedBy, memoryFor } from './recall.js';
 
 /** Begins the name under which the crashes at a file operation count as tried. */
 export const FILE_OPERATION_TRIED = 'crash at ';
@@ -35,8 +35,8 @@ const MOST_OPEN_LEADS = 30;
 export function memoryAfter(stored: HuntMemory | undefined, record: CampaignRecord, log: NightLog): HuntMemory {
   const lastNight = hash53(JSON.stringify([log.memory?.lastNight, record.seed])).toString(36);
   const earlier = (stored?.lastNight === lastNight ? undefined : stored) ?? log.memory;
-  const build = { programHash: record.hunt?.programHash, commit: record.bugs?.commit };
-  const before = earlier ? forBuild(earlier, build) : { ...EMPTY_MEMORY, ...build };
+  const hunted = huntedBy(record, record.bugs?.commit);
+  const before = earlier ? memoryFor(earlier, hunted) : { ...EMPTY_MEMORY, ...hunted };
   const { tried: tonight, played } = triesIn(record, log);
   const tried = { ...before.tried };
   for (const [name, times] of Object.entries(tonight))
@@ -57,7 +57,12 @@ export function memoryAfter(stored: HuntMemory | undefined, record: CampaignReco
     ),
     situations: seenAfter(before.situations, log.situations, before.nights, MOST_BYTES.situations),
     points,
-    episodes: episodesAfter([...before.episodes, ...log.episodes], { points, tried, nights: before.nights + 1 }),
+    episodes: episodesAfter([...before.episodes, ...log.episodes], {
+      ...before,
+      points,
+      tried,
+      nights: before.nights + 1,
+    }),
   };
 }
 
@@ -116,12 +121,11 @@ function seenAfter(
 }
 
 /** Each point belongs to the first episode that reached it. Those with the rarest recent points are kept. */
-function episodesAfter(
-  all: readonly RememberedEpisode[],
-  { points, tried, nights }: Pick<HuntMemory, 'points' | 'tried' | 'nights'>,
-): RememberedEpisode[] {
+function episodesAfter(all: readonly RememberedEpisode[], memory: HuntMemory): RememberedEpisode[] {
+  const { points, nights } = memory;
+  const isDue = (name: string): boolean => Math.round(triesOf(memory, name)) === 0;
   const leads = new Map(
-    all.flatMap((each) => (each.lead && !tried[each.lead] && !tried[each.id] ? [[each.lead, each]] : [])),
+    all.flatMap((each) => (each.lead && isDue(each.lead) && isDue(each.id) ? [[each.lead, each]] : [])),
   );
   const taken = new Set<string>();
   const rare = all

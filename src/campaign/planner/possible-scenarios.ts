@@ -7,7 +7,7 @@ import { OTHER_SCENARIOS_EVERY } from './sources/other-scenarios.js';
 
 /** The scenarios that the cluster can have beside the standard ones, and the share of the hunt that each group gets. */
 export async function possibleScenarios({ drawer, record, episodes }: Search): Promise<NightLog['scenarios']> {
-  if (!episodes) return await ofRuns(drawer);
+  if (!episodes) return drawer.hasClients ? await ofRuns(drawer) : [];
   const groups = sourcesFor(drawer.target).map(({ name, share }) => ({
     names: record.sources?.bySource[name]?.scenarios ?? [],
     share,

@@ -76,7 +76,8 @@ export const bugFileSchema = z.strictObject({
 /** How far the hunts of all nights in the memory have come. */
 const progressSchema = z.object({
   nights: natural,
-  scenarios: z.object({ tried: natural, onThisBuild: natural, of: natural }),
+  /** Absent if the night ended before it knew which scenarios its cluster can have, or its runs have none. */
+  scenarios: z.object({ tried: natural, onThisBuild: natural, of: natural }).optional(),
   functions: natural,
   situations: natural,
   /** The time of all runs, of those since a function or a situation was last new, and of the untried scenarios. */

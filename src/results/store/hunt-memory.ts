@@ -10,8 +10,9 @@ import { runOptionsSchema } from './run-record.js';
 /** In the folder of bugs. The name ends in `.json`, so that the caches of the CI templates keep it. */
 export const MEMORY_FILE = 'memory.json';
 
-const natural = z.number().int().nonnegative();
-const amount = z.number().nonnegative();
+/** The limit keeps the sums of a file that was edited within whole numbers. */
+const amount = z.number().min(0).max(1e15);
+const natural = amount.int();
 
 /**
  * On how many nights something was reached, and the last of them. The count stops at {@link OFTEN}, and the last night
@@ -39,6 +40,8 @@ export const huntMemorySchema = z.object({
   build: natural,
   programHash: z.string().optional(),
   commit: z.string().optional(),
+  /** The last night's flags that decide which faults its runs may have. */
+  flags: z.string(),
   /** The time of all runs, and of those since a function or a situation was last new. */
   cpuMs: amount,
   sinceNewMs: amount,
@@ -60,14 +63,17 @@ export type RememberedEpisode = z.infer<typeof rememberedEpisodeSchema>;
 export type Seen = z.infer<typeof seenSchema>;
 
 export const EMPTY_MEMORY: HuntMemory = {
-  ...{ format: 1, nights: 0, lastNight: '', build: 0, cpuMs: 0, sinceNewMs: 0 },
+  ...{ format: 1, nights: 0, lastNight: '', build: 0, flags: '', cpuMs: 0, sinceNewMs: 0 },
   ...{ sources: {}, tried: {}, played: {}, situations: {}, points: {}, episodes: [] },
 };
 
 /** Nights are counted up to this many for each thing that they reach. */
 export const OFTEN = 9;
 
-/** A try counts this much less after each change of the program. It always counts more than none. */
+/**
+ * A try counts this much less after each change of the program. It always counts more than none, so that it comes after
+ * what was never tried. Where a source asks only whether something was tried, it rounds: one try lasts for three changes.
+ */
 const AFTER_CHANGE = { factor: 0.8, least: 0.001 } as const;
 
 /** What a try counts as today, which is less if the program has changed since. */

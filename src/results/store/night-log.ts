@@ -8,8 +8,9 @@ const amount = z.number().nonnegative();
 export const nightLogSchema = z.object({
   /** Absent on the first night, and after a loss. Its `build` already counts tonight's program. */
   memory: huntMemorySchema.optional(),
-  /** A sentence, if the memory could not be read or written. */
+  /** A sentence if the memory could not be read, and one if it could not be written. */
   warning: z.string().optional(),
+  unwritten: z.string().optional(),
   /** Present if the hunt only reads the memory. */
   isReadOnly: z.boolean().optional(),
   /** The scenarios that the cluster can have, in groups that each get this `share` of all runs or episodes. */

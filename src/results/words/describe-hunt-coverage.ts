@@ -63,5 +63,5 @@ function describeStandardScenarios(record: CampaignRecord, { completed }: Standa
     const names = unplayed.flatMap(({ name, outcome }) => (outcome === wanted ? rewordForUsers(name) : []));
     return names.length > 0 ? `${names.join(', ')} (${describeScenarioOutcome(wanted, record)})` : [];
   });
-  return `Standard fault scenarios that did not run: ${parts.join('; ')}.${completed ? ` All other scenarios ran${when}.` : ''}`;
+  return `Standard fault scenarios that did not run${record.hunt?.classics?.earlier?.length ? ' tonight' : ''}: ${parts.join('; ')}.${completed ? ` All other scenarios ran${when}.` : ''}`;
 }

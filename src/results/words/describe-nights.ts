@@ -30,7 +30,7 @@ export function describeProgress({
   sinceNewMs,
   restMs,
 }: NightProgress): string {
-  const { tried, onThisBuild, of } = scenarios;
+  const { tried = 0, onThisBuild = 0, of = 0 } = scenarios ?? {};
   const reached = [
     ...(functions > 0 ? [count(functions, 'function')] : []),
     ...(situations > 0 ? [count(situations, 'protocol situation')] : []),
@@ -60,7 +60,8 @@ export function describeCpuTime(ms: number): string {
 
 /** Undefined if the memory was read and written. */
 export function describeMemoryWarning({ hunt }: CampaignRecord): string | undefined {
-  return hunt?.night?.warning && `Warning: ${hunt.night.warning}`;
+  const sentences = [hunt?.night?.warning, hunt?.night?.unwritten].filter(Boolean);
+  return sentences.length > 0 ? `Warning: ${sentences.join(' ')}` : undefined;
 }
 
 export interface Slowdown {

@@ -2,7 +2,6 @@ import { defineScenario } from '../../../core/contracts/scenario.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { ChangedFunction } from '../../../results/store/change.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import type { TallyNames } from '../source.js';
@@ -25,7 +24,7 @@ export async function aimedWholeRun(
   const { target } = drawer;
   const [changed] = dueFunctions(context);
   if (!changed) return undefined;
-  if (hasTestCommands(target.givenOptions, target.catalogue)) {
+  if (!drawer.hasClients) {
     const { run } = await mixedCommandRun(drawer, random, seed);
     return {
       run: await withAim(run, changed, isRoutine(changed, reach), possible, random),

@@ -25,7 +25,7 @@ import {
   type SourceContext,
   tallyNamesOf,
 } from './episode-source.js';
-import { sourcesFor } from './shares.js';
+import { OPEN_LEADS, sourcesFor } from './shares.js';
 import { meanEpisodeWork, tallyPlanned } from './tally.js';
 
 /** Of each five runs, these have another workload than the main one. */
@@ -108,7 +108,10 @@ export class MixedRun {
       if (episodes - given.remembered.episodesOf(name) < atOnce) return -Number.MAX_VALUE;
       return (work + meanEpisodeWork(sources) * (0.5 - headStart / given.shard.of)) / share;
     };
-    return random.shuffle(sourcesFor(given.drawer.target)).sort((left, right) => used(left) - used(right));
+    const all = sourcesFor(given.drawer.target).filter(
+      ({ name }) => name !== OPEN_LEADS || given.remembered.hasOpenLeads,
+    );
+    return random.shuffle(all).sort((left, right) => used(left) - used(right));
   }
 
   private async context(): Promise<SourceContext> {

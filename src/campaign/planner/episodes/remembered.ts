@@ -29,6 +29,14 @@ export class Remembered {
     return Object.hasOwn(this.memory.played, scenario);
   }
 
+  hasPlayedOnThisBuild(scenario: string): boolean {
+    return this.memory.played[scenario] === this.memory.build;
+  }
+
+  get hasOpenLeads(): boolean {
+    return this.memory.episodes.some(({ lead }) => lead);
+  }
+
   hasReached(point: string): boolean {
     return Object.hasOwn(this.memory.points, point);
   }

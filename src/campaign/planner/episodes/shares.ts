@@ -13,6 +13,8 @@ import { singleNodeCrashRun } from './single-node.js';
 import { openLeads, variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
 
+export const OPEN_LEADS = 'open-leads';
+
 const OWN_NEMESES = 'your-nemeses';
 
 const CHOSEN: EpisodeSource = { name: CHOSEN_SOURCE, share: 20 };
@@ -40,7 +42,7 @@ export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   { name: OTHER_SCENARIOS,      share: 0.5 },
   // Only some hunts have these.
   { name: 'rare-assertions',    share: 8,   runs: rareAssertions },
-  { name: 'open-leads',         share: 1,   generate: openLeads, atOnce: 1 },
+  { name: OPEN_LEADS,           share: 1,   generate: openLeads, atOnce: 1 },
   { name: 'bare-quorums',       share: 12 },
   { name: 'twins',              share: 25 },
   { name: OWN_NEMESES,          share: 3,   headStart: 4 },

@@ -40,6 +40,6 @@ export async function variations(context: SourceContext): Promise<ProposedEpisod
 export async function openLeads({ remembered, tried }: SourceContext): Promise<ProposedEpisode[]> {
   return remembered
     .episodes()
-    .filter(({ id, lead }) => lead && !tried(lead) && !tried(id))
+    .filter(({ id, lead }) => lead && [lead, id].every((name) => Math.round(tried(name)) === 0))
     .map((episode) => ({ parts: [episode.id], schedule: stepsOf(episode) }));
 }

@@ -45,12 +45,14 @@ export function namesOf({ kind, sign }: RunWithWarning): string[] {
  * @param before the tally that the run was planned by
  */
 export function affordableWarning(before: EpisodeSources, all: readonly RunWithWarning[]): ReturnType<WarningChooser> {
-  const triesOf = ({ kind }: { kind: string }): number => before.tried[kind] ?? 0;
+  // Tries on older builds count as fractions.
+  const tried = (name: string): number => Math.round(before.tried[name] ?? 0);
+  const triesOf = ({ kind }: { kind: string }): number => tried(kind);
   // An error is new only once. All errors are one kind, so that a talkative server's do not crowd out the warnings.
   const fresh = all.filter((each) =>
     namesOf(each)
       .slice(1)
-      .every((name) => !before.tried[name]),
+      .every((name) => tried(name) === 0),
   );
   const [warned] = fresh.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
   if (warned === undefined) return undefined;

@@ -25,7 +25,7 @@ const NEED_NO_PACE = [TWINNED_LEADER.name, ...IN_FIRST_RUN];
 /** Once a night has played them, the standard scenarios get one part in this many of the runs, or of the work. */
 export const STANDARD_EVERY = 7;
 
-/** The source of a first run that only measures. Each night has one, which must not use up that share. */
+/** The source of a later night's first run. Each night has one, which must not use up that share. */
 const MEASURING = 'measuring';
 
 /** A run, and the standard scenarios whose only turn it is. It may lack some of them, if the system refuses their faults. */
@@ -37,7 +37,7 @@ interface OpeningRun extends RunWithEpisodes {
 
 /** The first runs of a server, which play each standard scenario once and briefly. A later run plays those that they left out. */
 export function openingRuns(search: Search): Source | undefined {
-  const { drawer, standard, episodes } = search;
+  const { drawer, standard, remembered, episodes } = search;
   if (!episodes) return undefined;
   const { steps, measuring } = episodes.opening;
 
@@ -47,11 +47,15 @@ export function openingRuns(search: Search): Source | undefined {
     const all = await standard.possible();
     const unplayed = (await standard.opening()).map(({ name }) => name);
     if (step === 'first') {
+      const own = all.map(({ name }) => name).filter((name) => IN_FIRST_RUN.includes(name));
+      if (own.length === 0 || own.some((name) => unplayed.includes(name)))
+        return { ...(await firstRun(possible, seed)), due: IN_FIRST_RUN };
+      // Each new build must survive the crashes of all nodes. With `--nemesis`, those may be the run's only faults.
       const onlyMeasures =
-        standard.ranEarlier(CUT_OFF_LEADER.name) && !IN_FIRST_RUN.some((name) => unplayed.includes(name));
-      if (onlyMeasures && !areStandardDue(before))
-        return { ...(await firstRun(possible, undefined)), due: [], source: MEASURING };
-      return { ...(await firstRun(possible, seed)), due: IN_FIRST_RUN };
+        own.every((name) => remembered.hasPlayedOnThisBuild(name)) &&
+        !drawer.target.givenOptions.nemeses &&
+        !areStandardDue(before);
+      return { ...(await firstRun(possible, onlyMeasures ? undefined : seed)), due: [], source: MEASURING };
     }
     if (typeof step === 'number' && (step === 0 || !standard.ranEarlier(TWINNED_LEADER.name)))
       return { ...(await twinRun(possible, step, seed)), due: step === 0 ? [TWINNED_LEADER.name] : [] };

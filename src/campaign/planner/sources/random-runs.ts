@@ -23,7 +23,7 @@ const AVOIDED = 0.85;
 /** If nearly every run repeats a failure, drawing again cannot avoid it. */
 const MOST_REDRAWS = 4;
 
-/** A scenario that no earlier night has tried gets this many times its weight. */
+/** A scenario that no night has tried on a recent build gets this many times its weight. */
 const UNTRIED_FACTOR = 4;
 
 /** Weights are judged by this many of the latest runs with new coverage. */
@@ -42,7 +42,9 @@ class RandomRuns implements Source {
   constructor(private readonly search: Search) {
     const { overlap, state, drawer, remembered } = search;
     this.table = drawer.table.map((each) =>
-      remembered.isEmpty || remembered.tried(each.name) > 0 ? each : { ...each, weight: UNTRIED_FACTOR * each.weight },
+      remembered.isEmpty || Math.round(remembered.tried(each.name)) > 0
+        ? each
+        : { ...each, weight: UNTRIED_FACTOR * each.weight },
     );
     this.lanes = Array.from({ length: overlap.lanes }, () => new Set());
     for (const { run, reached = [] } of state.leads)

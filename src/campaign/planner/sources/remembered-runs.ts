@@ -10,7 +10,7 @@ const EVERY = 11;
 
 /** Where runs have no episodes: plays the faults with which earlier nights reached something rare, with other times. */
 export function rememberedRuns({ drawer, remembered, avoidance, episodes }: Search): Source | undefined {
-  if (episodes || isLeftOut(VARIATIONS, drawer.target)) return undefined;
+  if (episodes || !drawer.hasClients || isLeftOut(VARIATIONS, drawer.target)) return undefined;
   const scoreOf = ({ id, rarity }: { id: string; rarity: number }) =>
     Math.log2(1 + rarity) / (1 + remembered.tried(id));
   const all = remembered.episodes().sort((left, right) => scoreOf(right) - scoreOf(left));

@@ -8,9 +8,8 @@ import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { type Flag, ownFlagName, pluginArgument } from '../../../run/record/replay-command.js';
 import { BUILT_IN_SCENARIOS } from '../../../scenarios/index.js';
-import { currentCommit } from '../../bugs/git.js';
 import { MEMORY_FLAG, withMemoryFlag } from '../../bugs/memory-flag.js';
-import { recall } from '../../bugs/recall.js';
+import { beginNight } from '../../bugs/recall.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
@@ -92,9 +91,7 @@ export async function hunt(
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
   const begun = { options, environment, drawer, state, shards };
   const cluster = await clusterOf(begun);
-  const { bugs, earlier, repeated } = environment;
-  if (!earlier)
-    state.night = repeated ?? (bugs && recall(bugs, { programHash: state.programHash, commit: currentCommit() }));
+  if (!environment.earlier) state.night = beginNight({ ...frame, hunt: state }, environment);
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const { search } = record;
   if (search && hasClients) {

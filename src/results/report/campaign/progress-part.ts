@@ -17,7 +17,7 @@ interface Plot {
   readonly of: (progress: NightProgress) => number | undefined;
   readonly shown: (value: number) => string;
   /** The top of its scale. Default: its largest value. */
-  readonly top?: (progress: NightProgress) => number;
+  readonly top?: (progress: NightProgress) => number | undefined;
   readonly time?: keyof typeof NIGHTLY_TIMES;
 }
 
@@ -25,7 +25,7 @@ const asTime = (ms: number): string => formatDuration(usFromMs(ms));
 
 // biome-ignore format: a table
 const PLOTS: readonly Plot[] = [
-  { title: 'Scenarios tried',             of: (night) => night.scenarios.tried, shown: grouped, top: (night) => night.scenarios.of },
+  { title: 'Scenarios tried',             of: (night) => night.scenarios?.tried, shown: grouped, top: (night) => night.scenarios?.of },
   { title: 'Functions reached',           of: (night) => night.functions || undefined,  shown: grouped },
   { title: 'Protocol situations reached', of: (night) => night.situations || undefined, shown: grouped },
   { title: 'Time since something new',    of: (night) => night.sinceNewMs, shown: describeCpuTime },
@@ -61,15 +61,11 @@ export function progressPart(all: readonly NightlyResult[]): Markup | undefined 
     );
   });
   return html`${STYLE}<h3>How far the nights have come</h3><p>${describeProgress(last)}</p>
-<div class="plots">${PLOTS.map((plot) => figureOf(plot, nights, last))}</div>${slowdowns}${lostPart(last)}`;
+<div class="plots">${PLOTS.map((plot) => figureOf(plot, nights))}</div>${slowdowns}${lostPart(last)}`;
 }
 
 /** Each night is a dot, oldest first. The scale begins at 0. */
-function figureOf(
-  { title, of, shown, top, time }: Plot,
-  nights: readonly NightlyResult[],
-  last: NightProgress,
-): Markup | undefined {
+function figureOf({ title, of, shown, top, time }: Plot, nights: readonly NightlyResult[]): Markup | undefined {
   const { width, height, margin } = SIZE;
   const values = nights.flatMap((night, index) => {
     const value = night.progress && of(night.progress);
@@ -77,13 +73,14 @@ function figureOf(
   });
   const latest = values.at(-1);
   if (!latest) return undefined;
-  const most = Math.max(1, top?.(last) ?? 0, ...values.map(({ value }) => value));
+  const all = latest.night.progress && top?.(latest.night.progress);
+  const most = Math.max(1, all ?? 0, ...values.map(({ value }) => value));
   const dots = values.map(({ night, index, value }) => ({
     x: (margin + ((width - 2 * margin) * index) / Math.max(1, nights.length - 1)).toFixed(1),
     y: (height - margin - ((height - 2 * margin) * value) / most).toFixed(1),
     label: `${shown(value)} ${describeMoment(night)}`,
   }));
-  return html`<figure${time && slowdownOf(nights, time) ? html` class="slower"` : ''}><figcaption>${title} <b>${shown(latest.value)}${top && ` of ${shown(top(last))}`}</b></figcaption>
+  return html`<figure${time && slowdownOf(nights, time) ? html` class="slower"` : ''}><figcaption>${title} <b>${shown(latest.value)}${all ? ` of ${shown(all)}` : ''}</b></figcaption>
 <svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${title}, by night: ${values.map(({ value }) => shown(value)).join(', ')}">
 <polyline points="${dots.map(({ x, y }) => `${x},${y}`).join(' ')}"/>
 ${dots.map(({ x, y, label }) => html`<circle cx="${x}" cy="${y}" r="2.5"><title>${label}</title></circle>`)}</svg></figure>`;

@@ -168,7 +168,7 @@ const STEPS = [
   ),
 ];
 
-it('over any nights and with any memory, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
+it('over any nights, also with a damaged memory, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
   const environment = await smallEnvironment();
   let projects = 0;
   const property = fc.asyncProperty(

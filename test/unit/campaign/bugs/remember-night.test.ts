@@ -42,6 +42,7 @@ class Nights {
     ];
     const record = {
       seed: 1,
+      backends: ['sim'],
       tally: [{ verdict: 'valid', runs: 10 }],
       hunt: { programHash: `code:${code}`, reached: [], timing: { electionMs } },
       functions: { functions },

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSyn
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { openBugFolder } from '../../../../src/campaign/bugs/open-folder.js';
-import type { SearchEnvironment } from '../../../../src/campaign/loop/search.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../src/campaign/loop/search.js';
 import { episodeIn } from '../../../../src/campaign/planner/episodes/remembered.js';
 import type { CampaignEnvironment, StoredCampaign } from '../../../../src/campaign/runs/environment.js';
 import type { RunRequest } from '../../../../src/campaign/runs/run-request.js';
@@ -59,8 +59,14 @@ class Project {
     return readMemory(this.path).memory as HuntMemory;
   }
 
-  async night(given: Partial<SearchEnvironment> & { seed?: number; observed?: Partial<RunSummary> }): Promise<Night> {
-    const { seed = ++this.seed, observed, ...limits } = given;
+  async night(
+    given: Partial<SearchEnvironment> & {
+      seed?: number;
+      observed?: Partial<RunSummary>;
+      flags?: Partial<SearchOptions>;
+    },
+  ): Promise<Night> {
+    const { seed = ++this.seed, observed, flags, ...limits } = given;
     const runs: RunOptions[] = [];
     const perform = (_: number, { number = 0, options, measures, tellsYields }: RunRequest): Partial<RunSummary> => {
       if (number > 0) runs[number - 1] ??= options;
@@ -87,7 +93,10 @@ class Project {
     };
     const bugs = await openBugFolder(this.path, { name: this.options.system });
     const pool = imaginaryPool(limits.jobs ?? 1, () => 'valid', perform);
-    return { ...(await hunt({ ...this.options, seed }, { ...this.environment, bugs, pool, ...limits })), runs };
+    return {
+      ...(await hunt({ ...this.options, ...flags, seed }, { ...this.environment, bugs, pool, ...limits })),
+      runs,
+    };
   }
 
   async shardedNight(runs: number): Promise<{ shards: Night[]; merged: StoredCampaign }> {
@@ -166,7 +175,7 @@ describe('nights of a server', () => {
   });
 
   it('have one line for all nights, whose count grows', () => {
-    const tried = nights.map(({ record }) => record.bugs?.nights.at(-1)?.progress?.scenarios.tried ?? 0);
+    const tried = nights.map(({ record }) => record.bugs?.nights.at(-1)?.progress?.scenarios?.tried ?? 0);
     expect(tried).toEqual([...new Set(tried)].sort((left, right) => left - right));
     const played = new Set(nights.flatMap(({ record }) => [...standardIn(record), ...furtherIn(record)]));
     expect(tried.at(-1)).toBe(played.size);
@@ -247,6 +256,36 @@ describe('nights of a server', () => {
     const { record } = await project.night({ runs: 1 });
     expect([record.hunt?.night?.warning, project.memory.nights]).toEqual([undefined, before + 1]);
     expect(record.hunt?.classics?.earlier).toContain('a cut-off leader');
+  });
+
+  it('give a new build the crashes of all nodes at once', async () => {
+    const { record } = await (await afterFirst({ build: 1 })).night({ runs: 1 });
+    expect(standardIn(record)).toEqual(expect.arrayContaining(['a power failure of all nodes', 'a kill of all nodes']));
+    // One run is too few to know how many scenarios there are.
+    expect(renderSummary(record)).not.toContain('scenarios tried');
+  });
+
+  it.each([
+    [1, 0],
+    [4, 1],
+  ])('follow a warning again after %i new builds, and an error %i times', async (build, errors) => {
+    const run = { ...(first().runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
+    const step = { run, nodes: ['n1', 'n2', 'n3'], node: 'n2', atUs: 1500 };
+    const tried: HuntMemory['tried'] = { ...memories[0]?.tried, AdvanceCommitIndex: [1, 0], 'error: lost': [1, 0] };
+    const triesAfter = async (warning: { kind: string; sign?: string }) =>
+      (await (await afterFirst({ build, tried })).night({ runs: 3, observed: { warned: [{ ...step, ...warning }] } }))
+        .record.sources?.tried[warning.kind] ?? 0;
+    expect(await triesAfter({ kind: 'AdvanceCommitIndex' })).toBe(1);
+    expect(await triesAfter({ kind: 'error', sign: 'lost' })).toBe(errors);
+  });
+
+  it('play no episode of a night with --posix-disk without that flag, and begin with the standard scenarios again', async () => {
+    const project = await Project.of(ETCD);
+    await project.night({ runs: 2, flags: { posixDisk: true } });
+    expect(project.memory.episodes).toHaveLength(1);
+    const { record } = await project.night({ runs: 2 });
+    expect(record.hunt?.night?.memory?.episodes).toEqual([]);
+    expect(standardIn(record)).toEqual(standardIn(first().record));
   });
 
   it('ignore a remembered episode whose nemesis or options this version lacks', async () => {
