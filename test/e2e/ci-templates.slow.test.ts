@@ -6,7 +6,7 @@ import { lacksSupervisor } from '../support/native.js';
 import { StoreProject } from '../support/nights.js';
 import { temporaryFolder } from '../support/program.js';
 
-const HUNT = 'store --runs 1 --without bit-flip,stall --jobs 1';
+const HUNT = 'store --without bit-flip,stall --jobs 1';
 const [BUILD, BROKEN] = ['cc -g store.c -o store', 'cc missing.c'];
 const SYNC = 'if (fsync(journal)) stop();';
 
@@ -62,8 +62,9 @@ describe.skipIf(await lacksSupervisor())('the template', () => {
       expect(third).toMatchObject(ended(['verdict'], /Bugs: 1 open/));
       expect(nightsOf(third)).toHaveLength(nightsOf(found).length + 1);
 
+      // The third run avoids the known bug. Without it, no run could show another.
       const { cache } = service;
-      const request = await service.run({ event: 'request', build: BUILD });
+      const request = await service.run({ event: 'request', build: BUILD, runs: 3 });
       const [name] = bugsOf(found);
       expect(request).toMatchObject(ended(['replay'], new RegExp(`open, known on the main branch: ${name}`)));
       expect(request.log).not.toContain('folder was lost');

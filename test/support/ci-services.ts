@@ -11,6 +11,8 @@ export interface Trigger {
   readonly branch?: string;
   /** The command in place of `BUILD`. */
   readonly build: string;
+  /** The runs of a hunt, in place of its budget. Default: 1. */
+  readonly runs?: number;
 }
 
 export interface Pipeline {
@@ -26,7 +28,7 @@ export abstract class CiService {
   /** A folder with the newest cache. */
   cache: string | undefined;
 
-  /** @param hunt the system and the flags in place of `NAME` and the budget. A hunt has one shard. */
+  /** @param hunt the system and the flags in place of `NAME`. A hunt has one shard. */
   constructor(
     private readonly repository: string,
     private readonly hunt: string,
@@ -34,9 +36,9 @@ export abstract class CiService {
 
   abstract run(trigger: Trigger): Promise<Pipeline>;
 
-  protected template<Content>(name: string, { build }: Trigger): Content {
+  protected template<Content>(name: string, { build, runs = 1 }: Trigger): Content {
     const text = readFileSync(join(PACKAGE_ROOT, 'docker/ci', name), 'utf8')
-      .replace(/hunt NAME(.*) --budget \d+m/g, `hunt ${this.hunt}$1`)
+      .replace(/hunt NAME(.*) --budget \d+m/g, `hunt ${this.hunt} --runs ${runs}$1`)
       .replace(/\$\{\{ matrix.part }}\/4/, '1/1')
       .replace(/BUILD$/gm, build)
       .replace(/npm ci.*|sudo sysctl.*/g, 'echo');

@@ -13,7 +13,7 @@ export function changeSection(campaign: CampaignRecord): Markup | undefined {
   const table = html`<table class="stack"><thead><tr><th scope="col">Function</th><th scope="col">Result</th><th scope="col" class="number">Episodes</th><th scope="col" class="number">Faults at it</th></tr></thead>
 <tbody>${rows}</tbody></table>
 <p class="lede">“Episodes” counts those in which the function ran after a fault had begun. A function that ran may still have changed lines that did not.</p>`;
-  return html`<section id="change"><h2>The change</h2><p>${change.summary} ${change.unmatched}</p>
+  return html`<section id="change"><h2>The change</h2><p style="overflow-wrap:anywhere">${change.summary} ${change.unmatched}</p>
 ${rows.length === 0 ? undefined : table}</section>`;
 }
 
