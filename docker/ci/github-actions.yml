@@ -80,7 +80,9 @@ jobs:
           cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY" || true
           [ "${verdict:-0}" = 1 ] || exit "${verdict:-0}"
           git checkout --quiet --force HEAD^
-          BUILD
+          # A stale build would make the change's own bug look old.
+          git clean -dffxq --exclude=/bugs --exclude=/results --exclude=/node_modules
+          (BUILD) || exit 1
           npx --no assay replay results/latest --on-base --results results/base
           echo '**The main branch has these bugs too, so they do not fail the job.**' >> "$GITHUB_STEP_SUMMARY"
       - if: ${{ !cancelled() }}

@@ -63,11 +63,15 @@ change:
   script:
     - npm ci --allow-git=root
     - BUILD
-    - npx --no assay hunt NAME --backend sim --bugs bugs --budget 5m --changed-since "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --seed "$CI_PIPELINE_IID" || verdict=$?
+    # Only a pipeline for merged results has the first of these.
+    - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
+    - npx --no assay hunt NAME --backend sim --bugs bugs --budget 5m --changed-since "$base" --seed "$CI_PIPELINE_IID" || verdict=$?
     - test "${verdict:-0}" = 1 || exit "${verdict:-0}"
     # A new bug fails the job, unless the commit before the change has it too.
-    - git checkout --quiet --force "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-    - BUILD
+    - git checkout --quiet --force "$base"
+    # A stale build would make the change's own bug look old.
+    - git clean -dffxq --exclude=/bugs --exclude=/results --exclude=/node_modules
+    - (BUILD) || exit 1
     - npx --no assay replay results/latest --on-base --results results/base
   artifacts:
     when: always

@@ -96,8 +96,8 @@ export async function replayOnBase(
       'Name the results of such a hunt. Merge its shards first.',
     );
   const path = own.file(BUGS_COPY_FOLDER);
-  const folder = await readBugs(path);
-  const bugs = failingSchedulesOf(record.bugs, folder);
+  const folder = failingSchedulesOf(record.bugs, await readBugs(path));
+  const { bugs } = folder;
   const absent = new Set<string>();
   for (const bug of bugs) {
     const { replays } = await play(path, { ...folder, bugs: [bug], bisects: true }, session, command);

@@ -40,7 +40,7 @@ export abstract class CiService {
     const text = readFileSync(join(PACKAGE_ROOT, 'docker/ci', name), 'utf8')
       .replace(/hunt NAME(.*) --budget \d+m/g, `hunt ${this.hunt} --runs ${runs}$1`)
       .replace(/\$\{\{ matrix.part }}\/4/, '1/1')
-      .replace(/BUILD$/gm, build)
+      .replace(/BUILD(?=\)|$)/gm, build)
       .replace(/npm ci.*|sudo sysctl.*/g, 'echo');
     return parse(text);
   }

@@ -5,8 +5,10 @@ import {
   acceptanceReasonOf,
   type Bug,
   type BugReplay,
+  type BugSchedule,
   type BugsState,
   ON_MAIN_BRANCH,
+  symptomsOf,
 } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
@@ -61,18 +63,28 @@ export async function recordBesideFolder(
  * What failed the hunt of a change, as one bug for each schedule. A guess may have put a bug of the change and an older one into
  * one entry, so it is not enough that the base has the entry.
  */
-export function failingSchedulesOf({ news, replays, occurrences }: BugsState, { bugs }: BugFolder): Bug[] {
+export function failingSchedulesOf({ news, replays, occurrences }: BugsState, folder: BugFolder): BugFolder {
+  const failing = folder.bugs.filter(({ name }) =>
+    news.some((each) => each.name === name && each.verdict === 'invalid'),
+  );
+  const alone = (bug: Bug, schedule: BugSchedule): Bug => ({ ...bug, fixed: undefined, schedules: [schedule] });
+  const shrunk = occurrences.flatMap(({ examined, isKnown }) => (examined ? { ...examined, isKnown } : []));
   const failed = [
     ...replays.flatMap(({ file, conclusion }) => (conclusion === 'occurs' ? file : [])),
-    ...occurrences.flatMap(({ examined }) => examined?.schedule.file ?? []),
+    ...shrunk.map(({ schedule }) => schedule.file),
   ];
-  return bugs
-    .filter(({ name }) => news.some((each) => each.name === name && each.verdict === 'invalid'))
-    .flatMap((bug) => {
-      const own = bug.schedules.filter(({ file }) => failed.includes(file));
-      // An entry does not keep a schedule that is like one of its own.
-      return (own.length > 0 ? own : bug.schedules).map((each) => ({ ...bug, fixed: undefined, schedules: [each] }));
-    });
+  const kept = failing.flatMap((bug) => {
+    const own = bug.schedules.filter(({ file }) => failed.includes(file));
+    return (own.length > 0 ? own : bug.schedules).map((each) => alone(bug, each));
+  });
+  // An entry does not keep a schedule that is like one of its own, but only that schedule may have the change's bug.
+  const dropped = shrunk.filter(({ schedule, isKnown }) => !isKnown && !folder.schedules.has(schedule.file));
+  const added = dropped.flatMap(({ schedule }) => {
+    const owner = failing.find((bug) => symptomsOf(bug).some(({ rule }) => rule === schedule.shows.rule)) ?? failing[0];
+    return owner ? alone(owner, schedule) : [];
+  });
+  const files = dropped.map(({ schedule, options }) => [schedule.file, options as ScheduledRun] as const);
+  return { ...folder, bugs: [...kept, ...added], schedules: new Map([...folder.schedules, ...files]) };
 }
 
 /** Whether the replay of one of these has failed on the very program that the hunt tested. A stale build would clear any bug. */

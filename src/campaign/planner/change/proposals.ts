@@ -1,8 +1,10 @@
 // Chooses what the next episode does for one changed function.
+
 import { kill, type Steps } from '../../../core/contracts/scenario-steps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { AimedEpisode, ChangedFunction, ChangeReach } from '../../../results/store/change.js';
 import { countEpisodes, episodeNumbers, type RunOptions } from '../../../results/store/run-record.js';
+import { CERTIFICATIONS } from '../../../scenarios/scripted-scenarios.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { withFewRounds } from '../../drawing/draw-steps.js';
 import { type ClusterShape, isLeftOut, variantsOf } from '../../drawing/scenario-table.js';
@@ -167,7 +169,7 @@ async function scenariosFor(changed: ChangedFunction, context: AimContext): Prom
   const promiseOf = promiseFor(changed);
   const partOf = (name: string): string => `${name}, at the change`;
   const ranked = drawer.table
-    .filter(({ source }) => !isLeftOut(source, drawer.target))
+    .filter(({ source }) => source !== CERTIFICATIONS && !isLeftOut(source, drawer.target))
     .map((scenario) => ({
       scenario,
       score: (promiseOf(scenario.name) * (1 + random.float() / 2)) / (1 + 2 * tried(partOf(scenario.name))),

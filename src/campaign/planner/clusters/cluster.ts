@@ -13,9 +13,9 @@ export interface HuntedCluster {
   /** Only if a run has many episodes. */
   readonly opening?: Opening;
   /** Proposes the runs that measure the cluster, and learns its pace. */
-  pace?(record: CampaignRecord): Source;
+  readonly pace?: ((record: CampaignRecord) => Source) | undefined;
   /** Fits a run to the cluster and the budget. */
-  fitted?(plan: Plan): Plan;
+  readonly fitted?: ((plan: Plan) => Plan) | undefined;
   /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
   awaitsPace?(number: number): boolean;
   /** Measures the pace if the earlier runs have not. Returns false if that was interrupted. */

@@ -98,7 +98,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
       ...unfiredScenarios(record).map(unfiredScenarioNote),
       ...(isChanged ? [dropped] : []),
     ];
-    const replanned = isReplanned && { plan: now, runs: record.runs.filter((run) => !isInterrupted(run)) };
+    const replanned = isReplanned && withPlan(record, now);
     const draft = { ...record, ...replanned, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
@@ -107,6 +107,19 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
       throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${command}`);
     return runCampaign(folder, draft, strategy, environment);
   });
+}
+
+/** An unknown run that today's plan lacks cannot be repeated. The plan's other runs replace it. */
+function withPlan({ runs: all, replaced = [] }: CampaignRecord, plan: CampaignPlan): Partial<CampaignRecord> {
+  const runs = all.filter((run) => !isInterrupted(run));
+  const gone = runs.filter(
+    ({ title, verdict }) => verdict === 'unknown' && plan.runs.every((each) => each.title !== title),
+  );
+  return {
+    plan,
+    runs: runs.filter((run) => !gone.includes(run)),
+    ...(gone.length > 0 && { replaced: [...replaced, ...gone] }),
+  };
 }
 
 /** Whether today's plan has each run that the campaign may still have to make for its stored plan. */

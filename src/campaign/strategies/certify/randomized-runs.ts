@@ -84,7 +84,15 @@ export class RandomizedRuns {
     const cluster = await clusterOf(hunt);
     // No run learns from another's result. So shards and resumed campaigns make the same runs, and store no search.
     const overlap = { ...cluster.overlap, ahead: Number.MAX_SAFE_INTEGER };
-    const planner = new Planner(hunt, { ...cluster, overlap }, record, [await certifiedScenarios(hunt)]);
+    // Each run must be whole and random. So none is shortened for the budget, none measures child processes in each shard,
+    // and none avoids the faults of known failures.
+    const pace = hunt.drawer.kind === 'processes' ? undefined : cluster.pace;
+    const planner = new Planner(
+      hunt,
+      { ...cluster, overlap, pace, fitted: undefined },
+      { ...record, known: undefined },
+      [await certifiedScenarios(hunt)],
+    );
     return new RandomizedRuns(planner, hunt.drawer, ofUser);
   }
 
@@ -95,11 +103,11 @@ export class RandomizedRuns {
     const turn = yield* this.planner.turn({ number: drawn.number, seed: options.seed }, peek);
     if (!turn) return undefined;
     const request = async (): Promise<RunRequest> => {
-      const { observes, ...run } = (await turn.propose()) as RunRequest;
+      const { observes: _, ...run } = (await turn.propose()) as RunRequest;
       // A measuring run that has failed must be made as it was.
       const chosen = !run.measures && asChosen(run.options, this.drawer);
       // Without an observer, the summary has the record, and so the coverage.
-      return { ...run, ...chosen, title, ...(observes === 'calibration' && { observes }) };
+      return { ...run, ...chosen, title };
     };
     return { propose: proposeOneRun(request), learn: turn.learn };
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { certify, resumeCampaign } from '../../../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
-import type { CampaignPlan } from '../../../../../src/results/store/campaign-record.js';
+import type { CampaignPlan, CampaignRun } from '../../../../../src/results/store/campaign-record.js';
 import { imaginaryPool } from '../../../../support/campaign-runs.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../../../support/small-campaign.js';
 import { unreliable } from '../../../../support/unreliable-backend.js';
@@ -12,7 +12,11 @@ const small = await smallCatalogue();
 const catalogue = { ...small, backends: new Map([...small.backends, ['real', unreliable(() => false)]]) };
 
 /** Stops a certification after two runs, changes its stored plan, and resumes it. */
-async function resumedWith(change: (plan: CampaignPlan) => CampaignPlan['runs'], given: Partial<CertifyOptions> = {}) {
+async function resumedWith(
+  change: (plan: CampaignPlan) => CampaignPlan['runs'],
+  given: Partial<CertifyOptions> = {},
+  made: Partial<CampaignRun>[] = [],
+) {
   const titles: string[] = [];
   const stop = new AbortController();
   const environment = await smallEnvironment({
@@ -22,7 +26,14 @@ async function resumedWith(change: (plan: CampaignPlan) => CampaignPlan['runs'],
   });
   const { record: stopped, folder } = await certify({ ...SMALL, ...given }, { ...environment, signal: stop.signal });
   const plan = stopped.plan as CampaignPlan;
-  writeFileSync(join(folder, 'campaign.json'), JSON.stringify({ ...stopped, plan: { ...plan, runs: change(plan) } }));
+  writeFileSync(
+    join(folder, 'campaign.json'),
+    JSON.stringify({
+      ...stopped,
+      runs: [...stopped.runs, ...made.map((run) => ({ ...stopped.runs[0], ...run }))],
+      plan: { ...plan, runs: change(plan) },
+    }),
+  );
   const { record } = await resumeCampaign(folder, environment);
   return { record, plan, titles: titles.filter((title) => !title.startsWith('calibration')).sort() };
 }
@@ -50,7 +61,11 @@ describe.each(['sim', 'real'])('a certification in %s', (backend) => {
       workload: 'register',
       nemesis: 'kill,partition',
     };
-    const { record, plan, titles } = await resumedWith(() => [{ ...older, backend, seed: 1 }], { backends: [backend] });
+    const { record, plan, titles } = await resumedWith(
+      () => [{ ...older, backend, seed: 1 }],
+      { backends: [backend] },
+      [{ ...older, verdict: 'unknown' }],
+    );
     expect(titles).toEqual(titlesOf(plan));
     expect(record).toMatchObject({ verdict: 'valid', plan });
     expect(record.leftOut.join()).toContain('some of the runs that were first planned');
