@@ -50,7 +50,7 @@ jobs:
       # This fails if there is no folder. Run the workflow once by hand on the main branch, or commit bugs/.
       - run: npx --no assay replay bugs
 
-  # Hunts in the code that the pull request changes. It only reads the folder of bugs.
+  # Hunts, and lists which of the pull request's changes ran. It only reads the folder of bugs.
   change:
     needs: replay
     if: ${{ !cancelled() && github.event_name == 'pull_request' }}

@@ -49,7 +49,7 @@ replay:
     reports:
       junit: results/[0-9]*/junit.xml
 
-# Hunts in the code that the merge request changes. It only reads the folder of bugs.
+# Hunts, and lists which of the merge request's changes ran. It only reads the folder of bugs.
 change:
   extends: .assay
   stage: .post

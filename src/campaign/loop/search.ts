@@ -50,7 +50,7 @@ export interface SearchOptions {
   readonly withTraitors?: number | undefined;
   /** Hunts only. If true, power failures may damage files in every way that POSIX allows. */
   readonly posixDisk?: boolean | undefined;
-  /** Hunts only: the change to aim at. */
+  /** Hunts only: the change whose functions the summary lists. */
   readonly change?: Change | undefined;
   /** Hunts of servers only: figures that override the measured ones, and the start timeout. */
   readonly calibration?: Calibration | undefined;

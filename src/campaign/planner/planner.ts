@@ -1,5 +1,6 @@
 import { hash32 } from '../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { sumOfChangeReach } from '../../results/store/change.js';
 import { withChosenOnly } from '../drawing/chosen-nemeses.js';
 import type { PreviewRun, WorkUnit } from '../loop/strategy.js';
 import type { RunRequest } from '../runs/run-request.js';
@@ -16,7 +17,6 @@ import { possibleScenarios } from './possible-scenarios.js';
 import { teaches } from './run-overlap.js';
 import type { Search } from './search.js';
 import type { HuntContext, Plan, Source, Turn, TurnRuns } from './source.js';
-import { aimedEpisodes, aimedRuns } from './sources/changed-code.js';
 import { sharedEpisodes } from './sources/episodes.js';
 import { lastingFaults } from './sources/lasting-faults.js';
 import { openingRuns } from './sources/opening.js';
@@ -32,8 +32,6 @@ import { testCommandRuns } from './sources/test-commands.js';
 const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
   repeatsAlone,
   testCommandRuns,
-  aimedEpisodes,
-  aimedRuns,
   openingRuns,
   standardRuns,
   ownPlugins,
@@ -173,12 +171,18 @@ export class Planner {
   }
 
   private learn(turn: Turn, plan: Plan, made: TurnRuns): void {
-    const { standard, avoidance, environment } = this.search;
+    const { state, standard, avoidance, environment } = this.search;
     const [run] = made;
     this.errorsInARow = run.stoppedBy === 'harness' ? this.errorsInARow + 1 : 0;
     this.hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
     standard.learn(turn.number, run, Math.round(this.earlierMs + environment.budget.spentMs()));
     avoidance.learn(turn.number, run);
+    // What ran in the program before a resumed hunt says nothing of its present one.
+    if (run.changed)
+      state.changed = sumOfChangeReach([
+        state.changedAfter === turn.number - 1 ? undefined : state.changed,
+        run.changed,
+      ]);
     for (const source of this.sources) source.learn?.(turn, plan, made);
   }
 }

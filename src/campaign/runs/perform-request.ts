@@ -148,7 +148,7 @@ async function performOnce(
   const observedIn = (record: RunRecord) => ({
     ...functions.addTo(conclude(record), record, catalogue.systems.get(options.system)),
     ...(record.assertions && cameTrue && { cameTrue: cameTrue.conclude(record) }),
-    ...changed?.conclude(record),
+    ...changed?.conclude(),
   });
   const once = {
     ...given,

@@ -8,6 +8,7 @@ import type { Occurrence } from '../../results/store/bugs.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { CampaignCoverage, CampaignRun } from '../../results/store/campaign-record.js';
 import type { Caveats } from '../../results/store/caveats.js';
+import type { ChangeReach } from '../../results/store/change.js';
 import type { FunctionCoverage } from '../../results/store/function-coverage.js';
 import type { FailureOccurrence, TriggerCounts } from '../../results/store/occurrences.js';
 import type { PropertyCount } from '../../results/store/properties.js';
@@ -26,7 +27,6 @@ import { causeNameOf, verdictSentences } from '../../results/verdict/findings.js
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import { pluginArgument, replayCommand } from '../../run/record/replay-command.js';
 import type { WatchedTry } from '../changed/one-try.js';
-import type { ChangeInRun } from './observers/changed-functions.js';
 import type { RunCostAndCoverage } from './observers/episodes.js';
 import type { InjectionPoint } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
@@ -72,7 +72,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly assertions?: readonly AssertionTally[] | undefined;
   readonly cameTrue?: readonly TrueAssertions[];
   /** Absent if Assay saw no function of the program. */
-  readonly changed?: ChangeInRun;
+  readonly changed?: ChangeReach;
   readonly yields?: RunCostAndCoverage;
   readonly signs?: Partial<SignTallies>;
   /** The first step with each kind of warning, the most telling one first. */

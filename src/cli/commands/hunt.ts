@@ -31,7 +31,7 @@ export function addHuntCommand(program: Command, session: Session): void {
     ),
     new Option(
       '--changed-since <revision>',
-      'aim the hunt at the functions that have changed since this git revision, or in this file with a unified diff; --bugs is then only read',
+      'list the functions that have changed since this git revision, or in this file with a unified diff, and whether each ran; --bugs is then only read',
     ),
     workloadFlag(),
     new Option(

@@ -178,7 +178,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     describeAssertions(record.assertions),
     verbose && record.calibration && describeCalibration(record.calibration),
   ];
-  const aim = changeLines(record, verbose ? Number.POSITIVE_INFINITY : MOST.functions);
+  const changedCode = changeLines(record, verbose ? Number.POSITIVE_INFINITY : MOST.functions);
   const knownLines = listedFailures(record).map(
     (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
   );
@@ -198,7 +198,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
           changes,
           ...wrap(describeAllNights(record) ?? '', SCREEN.columns).split('\n'),
-          ...aim.flatMap((line) => wrap(line, SCREEN.columns).split('\n')),
+          ...changedCode.flatMap((line) => wrap(line, SCREEN.columns).split('\n')),
         ]),
         urgent: texts([
           !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
@@ -253,7 +253,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     ...((verbose && sourceRows(record)?.map(describeSource)) || []),
     ...(isHunt
       ? [
-          ...aim,
+          ...changedCode,
           ...describeHuntCoverage(record),
           ...coverage,
           (verbose ? describeTimeSpent : describeRestarts)(record.search?.spentMs),

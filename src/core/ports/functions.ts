@@ -13,19 +13,7 @@ export function isCodeSweep(at: unknown): boolean {
 
 /** Whether it leaves the choice of a function to Assay. */
 export function isChosenByAssay(at: unknown): boolean {
-  return isCodeSweep(at) || at === 'rare' || listedPlacesOf(at) !== undefined;
-}
-
-const ANY_OF = 'any-of:';
-
-/** The value of the option `at` that takes these places in turn. A list cannot have C++'s `operator|`. */
-export function atAnyOf(places: readonly string[]): string {
-  return ANY_OF + places.filter((place) => !place.includes('|')).join('|');
-}
-
-/** The places of `at=any-of:put|get`. Undefined for any other value. */
-export function listedPlacesOf(at: unknown): string[] | undefined {
-  return typeof at === 'string' && at.startsWith(ANY_OF) ? at.slice(ANY_OF.length).split('|') : undefined;
+  return isCodeSweep(at) || at === 'rare';
 }
 
 /** A function of the nodes' program or one of its locks, and what a run has seen of it. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
-import { aimedEpisodeSchema, changeReachSchema, changeSchema } from './change.js';
+import { changeReachSchema, changeSchema } from './change.js';
 import { faultGridSchema } from './fault-grid.js';
 import { nightLogSchema } from './night-log.js';
 import { triggerCountsSchema } from './occurrences.js';
@@ -112,11 +112,8 @@ export const huntStateSchema = z.object({
   classics: standardScenariosSchema.optional(),
   /** In a hunt of test commands: what became of each, and how many runs reached an `eventually_` or a `finally_`. */
   commands: z.object({ counts: commandCountsSchema, closed: natural }).optional(),
-  /** With `--changed-since`: which changed functions ran, and the episodes that reached the rare ones. */
+  /** With `--changed-since`: which changed functions ran. */
   changed: changeReachSchema.optional(),
-  reachedChange: z.array(aimedEpisodeSchema).optional(),
-  /** Where runs have no episodes: how many were aimed at each of these functions, and with each scenario. */
-  aimed: z.record(z.string(), natural).optional(),
   /** False if no checker read the nodes' traces. */
   traces: z.boolean().optional(),
   /** Number of the last finished run, even if another shard made it. */

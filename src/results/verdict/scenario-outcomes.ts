@@ -30,8 +30,7 @@ export function scenarioOutcomesOf({
   return (all ?? unplayed).map((name) => ({ name, outcome: outcomeOf(name) }));
 }
 
-/** The names of the standard scenarios that a longer hunt would play. One that aims at a change has other work. */
+/** The names of the standard scenarios that a longer hunt would play. */
 export function waitingScenariosOf(record: CampaignRecord): string[] {
-  if (record.hunt?.changed?.functions.length) return [];
   return scenarioOutcomesOf(record).flatMap(({ name, outcome }) => (outcome === 'waiting' ? name : []));
 }

@@ -31,8 +31,9 @@ export function describeChange({ search, hunt }: CampaignRecord): ChangeDescript
   if (!search?.change) return undefined;
   const { since, files } = search.change;
   const change = /^[\da-f]{40,64}$/.test(since) ? `The change since ${shortCommit(since)}` : `The change in ${since}`;
-  const asUsual = (why: string) => ({ summary: `${why}, so the hunt was not aimed.`, groups: [] });
-  if (!hunt?.changed) return asUsual('Assay saw no functions of these nodes');
+  const only = (summary: string) => ({ summary, groups: [] });
+  if (!hunt?.changed)
+    return only('Assay saw no functions of these nodes, so it cannot tell whether the changed code ran.');
   const { functions } = hunt.changed;
   const others = files
     .map(({ path }) => path)
@@ -43,7 +44,7 @@ export function describeChange({ search, hunt }: CampaignRecord): ChangeDescript
   ];
   const unmatched =
     others.length > 0 ? `Assay sees no changed function of the program in ${enumerated(named)}.` : undefined;
-  if (functions.length === 0) return { ...asUsual(`${change} touches no function that the nodes run`), unmatched };
+  if (functions.length === 0) return { ...only(`${change} touches no function that the nodes run.`), unmatched };
   const groups = CHANGE_REACHES.toReversed()
     .map((reach) => ({ title: TITLES[reach], functions: functions.filter((each) => each.reach === reach) }))
     .filter((group) => group.functions.length > 0);

@@ -35,14 +35,13 @@ function describeWayToAll({ search, tally = [], finished }: CampaignRecord): str
 }
 
 /** A clause for a standard scenario with this outcome: "the hunt ended first". */
-export function describeScenarioOutcome(outcome: ScenarioOutcome, { search, shard, hunt }: CampaignRecord): string {
+export function describeScenarioOutcome(outcome: ScenarioOutcome, { search, shard }: CampaignRecord): string {
   switch (outcome) {
     case 'ran':
       return 'ran';
     case 'earlier':
       return 'ran on an earlier night';
     case 'waiting':
-      if (hunt?.changed?.functions.length) return 'the hunt aimed at the change instead';
       return (shard?.of ?? 1) > 1 ? 'left to other shards, or the hunt ended first' : 'the hunt ended first';
     case 'ineffective':
       return 'the faults had no effect, or were avoided';

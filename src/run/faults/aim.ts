@@ -19,7 +19,6 @@ import {
   type FunctionTracer,
   isChosenByAssay,
   isCodeSweep,
-  listedPlacesOf,
   type PausedEntry,
   shortName,
 } from '../../core/ports/functions.js';
@@ -71,12 +70,6 @@ const RARE = { places: 64, quietUs: usFromMs(200) } as const;
 /** The share of those waits that are for places that have run. Much of a start runs again when a node installs a snapshot. */
 const RUN_BEFORE_SHARE = 0.5;
 
-/**
- * For `at=any-of`: how long one choice of places is awaited. A place's chance to be among them falls with each hit that it has
- * more than the others, because the first place of a path would hide the later ones.
- */
-const LISTED = { waitUs: usFromMs(300), factorForHit: 0.3, oneNodeShare: 0.4 } as const;
-
 /** The operations that are added to meet a fault that is no hold. */
 const OPERATIONS_AT_ENTRY = 3;
 
@@ -114,8 +107,6 @@ export class EntryWaiter {
   private readonly own = new OwnCodeSweep();
   /** After `at=own-code`, what is left of that code is rare. So `at=rare` keeps to it, until a wait is in vain. */
   private keepsToOwn = false;
-  /** The hits of `at=any-of`, by place. */
-  private readonly listedHits = new Map<string, number>();
 
   constructor(private readonly context: AimContext) {
     this.leastTried = new LeastTriedChooser(context.files);
@@ -143,24 +134,17 @@ export class EntryWaiter {
   /** @throws AssayError `bad-option` if the nemesis waits for a function that the program does not have */
   requireKnown({ at, nemesis }: PlannedNemesis): void {
     const { functions } = this.context;
-    const listed = listedPlacesOf(at?.name);
-    // A list may name the functions of several versions.
-    if (functions && listed?.every((given) => findFunctions(given, functions).length === 0))
-      requireFunctions(listed[0] ?? '', functions, `nemesis ${nemesis.name}`);
     if (at && functions && !isChosenByAssay(at.name) && !isFileOperation(at.name))
       requireFunctions(at.name, functions, `nemesis ${nemesis.name}`);
   }
 
-  /** Undefined if no such entry comes by `endUs`. Only the wait for a list of places heeds it if that time moves. */
-  async next(planned: PlannedNemesis, random: Random, endUs: () => Micros): Promise<PausedEntry | undefined> {
+  /** Undefined if no such entry comes by `untilUs`. */
+  async next(planned: PlannedNemesis, random: Random, untilUs: Micros): Promise<PausedEntry | undefined> {
     const { at, nemesis, until, options } = planned;
     const { functions: all, load, leader } = this.context;
     if (!at || !all) return undefined;
     const functions = isAwaitedEvent(until) && options.target === 'leader' ? onlyAt(leader, all) : all;
     const { name, entry } = at;
-    const listed = listedPlacesOf(name);
-    if (listed) return await this.listedEntry(functions, listed, planned, random, endUs);
-    const untilUs = endUs();
     this.keepsToOwn ||= name === AT_OWN_CODE;
     if (nemesis.needsThreads && !isCodeSweep(name)) load?.addConflict(this.leaderOrAny(random));
     const entered = await (isCodeSweep(name)
@@ -261,36 +245,6 @@ export class EntryWaiter {
     return entered;
   }
 
-  private async listedEntry(
-    all: FunctionTracer,
-    listed: readonly string[],
-    { at, nemesis }: PlannedNemesis,
-    random: Random,
-    endUs: () => Micros,
-  ): Promise<PausedEntry | undefined> {
-    const { clock, avoided, load, signal } = this.context;
-    const places = avoided.otherFunctions([...new Set(listed.flatMap((given) => findFunctions(given, all)))]);
-    const hitsOf = (place: string): number => this.listedHits.get(place) ?? 0;
-    for (let misses = 0; places.length > 0 && clock.nowUs() < endUs() && !signal.aborted; misses++) {
-      // A place that runs seldom must not slip through, so only the first waits are selective.
-      const least = Math.min(...places.map(hitsOf)) + misses;
-      const functions = places.filter((place) =>
-        random.chance(LISTED.factorForHit ** Math.max(0, hitsOf(place) - least)),
-      );
-      const isBusy = misses === 0 && places.some(hitsOf);
-      const node = isBusy && random.chance(LISTED.oneNodeShare) ? random.pick(this.presentNodes()) : undefined;
-      if (nemesis.needsThreads) load?.addConflict(node ?? this.leaderOrAny(random));
-      else load?.add(1, node);
-      const untilUs = Math.min(endUs(), clock.nowUs() + LISTED.waitUs);
-      const entered = await all.next({ functions, node, entry: at?.entry, untilUs });
-      if (!entered) continue;
-      this.listedHits.set(entered.function, hitsOf(entered.function) + 1);
-      if (!nemesis.needsThreads) load?.add(OPERATIONS_AT_ENTRY);
-      return entered;
-    }
-    return undefined;
-  }
-
   private async rareEntry(
     all: FunctionTracer,
     random: Random,
@@ -351,8 +305,7 @@ function onlyAt(node: () => NodeId | undefined, all: FunctionTracer): FunctionTr
 
 /** The names that the run's nemeses or its schedule wait for. */
 export function awaitedFunctions(plan: RunPlan): string[] {
-  const names = codeLocationsOf(plan).flatMap((name) => listedPlacesOf(name) ?? (isChosenByAssay(name) ? [] : name));
-  return [...new Set(names)].sort();
+  return [...new Set(codeLocationsOf(plan).filter((name) => !isChosenByAssay(name)))].sort();
 }
 
 export function awaitsFunctions(plan: RunPlan): boolean {

@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesMostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { AT_OWN_CODE, listedPlacesOf, type PausedEntry } from '../../core/ports/functions.js';
+import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import { type PlannedNemesis, pausesAtFunctions } from '../plan/plan-nemesis.js';
 import type { EntryWaiter } from './aim.js';
@@ -48,9 +48,6 @@ const MIN_PAUSE_MS = 1;
 
 /** Time after which a nemesis that found no target tries again. */
 const RETRY_MS = 250;
-
-/** In an episode, `at=any-of` waits this much longer than the other faults last. Much code runs only as the nodes recover. */
-const AFTERMATH_US = usFromMs(1500);
 
 /** How often a round whose faults move is polled for its next move. */
 const MOVES_MS = 20;
@@ -100,16 +97,12 @@ export class NemesisRounds {
   /**
    * Runs the nemeses until `untilUs` and heals their last rounds. Then each nemesis that `lasts` begins one more round,
    * which stays in force.
-   *
-   * @param stepsEndUs when the scripted scenario beside them has ended. Infinite while it goes on.
    */
-  async run(nemeses: readonly PlannedNemesis[], untilUs: Micros, stepsEndUs = (): Micros => 0): Promise<void> {
+  async run(nemeses: readonly PlannedNemesis[], untilUs: Micros): Promise<void> {
     const sharesPauses = this.context.nodes.length < 3 && nemeses.length > 1;
     for (const planned of nemeses.filter(pausesAtFunctions)) this.holding.add(planned);
-    const endOf = ({ episode, at }: PlannedNemesis): Micros =>
-      episode !== undefined && listedPlacesOf(at?.name) ? Math.max(untilUs, stepsEndUs()) + AFTERMATH_US : untilUs;
     const drawNext = await Promise.all(
-      nemeses.map((planned, index) => this.repeatRounds(planned, index, () => endOf(planned), sharesPauses)),
+      nemeses.map((planned, index) => this.repeatRounds(planned, index, untilUs, sharesPauses)),
     );
     for (const [index, planned] of nemeses.entries()) {
       this.starving.delete(planned);
@@ -121,7 +114,7 @@ export class NemesisRounds {
   private async repeatRounds(
     planned: PlannedNemesis,
     index: number,
-    givenEndUs: () => Micros,
+    givenEndUs: Micros,
     sharesPauses: boolean,
   ): Promise<() => Episode | undefined> {
     const { clock, random, nodes, cues, aim, leader, leaderless, note, signal, beforeFault, meetings } = this.context;
@@ -134,7 +127,7 @@ export class NemesisRounds {
     const waitedBeforeUs = meetings?.waitedUs ?? 0;
     // An episode's time allows for the durations of the rounds, but not for their waits for an event.
     let prolongedUs = 0;
-    const untilUs = (): Micros => givenEndUs() + prolongedUs + (meetings?.waitedUs ?? 0) - waitedBeforeUs;
+    const untilUs = (): Micros => givenEndUs + prolongedUs + (meetings?.waitedUs ?? 0) - waitedBeforeUs;
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs() - clock.nowUs()));
     const takesNodes = planned.kinds.some((kind) => hasTrait(kind, 'takes-away'));
     let cued: CueSource | undefined;
@@ -189,7 +182,7 @@ export class NemesisRounds {
       if (at && !aim.isBlind(planned)) {
         entered = await (isAtFile
           ? aim.nextFile(planned, { mayHit, end: sleep(clock, untilUs() - clock.nowUs()) })
-          : aim.next(planned, pace, untilUs));
+          : aim.next(planned, pace, untilUs()));
         if (!entered && played === 0 && !isOfEpisode) note(aim.describeMiss(planned));
         if (signal.aborted) entered?.release();
         if (!entered || signal.aborted) break;

@@ -42,7 +42,7 @@ export const ROUND_OPTIONS = {
     .min(1)
     .optional()
     .describe(
-      'inject each fault when a Linux program in the simulator enters this function; any: each function in turn; own-code: the same without libraries; rare: a function that rarely runs; any-of:put|get: each of these in turn; or right after a file operation, such as rename:state.json; any-file: the least tried one',
+      'inject each fault when a Linux program in the simulator enters this function; any: each function in turn; own-code: the same without libraries; rare: a function that rarely runs; or right after a file operation, such as rename:state.json; any-file: the least tried one',
     ),
   entry: z.coerce
     .number()

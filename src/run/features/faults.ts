@@ -118,16 +118,9 @@ function addNemeses(
     majorityFirst?.expect(nemeses);
     const repeating = nemeses.filter(({ after }) => after === undefined);
     const steps = nemeses.filter(({ after }) => after !== undefined);
-    // Steps that wait for the rounds must not prolong them.
-    let stepsEndUs = steps.some(({ after }) => after === 'rounds') ? 0 : Number.POSITIVE_INFINITY;
-    const own = rounds.run(repeating, untilUs, () => stepsEndUs);
+    const own = rounds.run(repeating, untilUs);
     const all = episodes ? Promise.all([own, episodes]) : own;
-    const played = scenarios.run(steps, all);
-    const noteEnd = (): void => {
-      stepsEndUs = Math.min(stepsEndUs, clock.nowUs());
-    };
-    played.then(noteEnd, noteEnd);
-    return [all, played];
+    return [all, scenarios.run(steps, all)];
   };
 }
 

@@ -1,13 +1,12 @@
 import type { Range, ScenarioStep, Steps } from '../../../core/contracts/scenario-steps.js';
 import { hash53 } from '../../../core/kernel/hash.js';
 import { isFileOperation } from '../../../core/ports/file-operations.js';
-import { isChosenByAssay, listedPlacesOf } from '../../../core/ports/functions.js';
+import { isChosenByAssay } from '../../../core/ports/functions.js';
 import { EMPTY_MEMORY, type HuntMemory, type RememberedEpisode, triesOf } from '../../../results/store/hunt-memory.js';
 import { episodeOf, type RunOptions } from '../../../results/store/run-record.js';
 import { type EpisodeSources, sumOfSources } from '../../../results/store/sources.js';
 import { FILE_OPERATION_TRIED } from '../../bugs/remember-night.js';
 import { optionMsOf } from '../../drawing/option-space.js';
-import { pointOfFunction } from '../../unusual/points.js';
 
 /** Enough for any scenario. Larger clusters are too costly to ask for. */
 const MOST_NODES = 5;
@@ -74,13 +73,6 @@ export class Remembered {
       rarity: episode.reached.reduce((sum, point) => sum + 1 / (points[point]?.[0] ?? 1), 0),
     }));
   }
-
-  /** The episodes in which these functions first ran, those with the most of them first. */
-  episodesReaching(functions: readonly string[]): RememberedEpisode[] {
-    const wanted = new Set(functions.map(pointOfFunction));
-    const hitsOf = ({ reached }: RememberedEpisode): number => reached.filter((point) => wanted.has(point)).length;
-    return this.memory.episodes.filter(hitsOf).sort((left, right) => hitsOf(right) - hitsOf(left));
-  }
 }
 
 /**
@@ -97,8 +89,7 @@ export function episodeIn({ nemeses: all, nodes, workload }: RunOptions, number:
 
 /** Whether a run can play the episode on any later build. A function that it waits for by name may be gone there. */
 export function suitsAnyBuild({ nemeses }: RememberedEpisode): boolean {
-  const namesNoFunction = (at: unknown) =>
-    at === undefined || (isChosenByAssay(at) && !listedPlacesOf(at)) || isFileOperation(String(at));
+  const namesNoFunction = (at: unknown) => at === undefined || isChosenByAssay(at) || isFileOperation(String(at));
   return nemeses.length > 0 && nemeses.every(({ options }) => namesNoFunction(options.at));
 }
 

@@ -2,13 +2,7 @@ import type { RunEvent } from '../../../core/history/events.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { FunctionTracer } from '../../../core/ports/functions.js';
 import type { ChangedFile, ChangedFunction, ChangeReach } from '../../../results/store/change.js';
-import { countEpisodes, type RunRecord } from '../../../results/store/run-record.js';
 import { type MatchedFunction, matchChange } from './match-change.js';
-
-export interface ChangeInRun extends ChangeReach {
-  /** For each episode, the changed functions that ran after its first fault had begun. */
-  readonly byEpisode: readonly (readonly string[])[];
-}
 
 /** Sees in which episodes the changed functions run. */
 export class ChangedFunctionsObserver {
@@ -17,8 +11,6 @@ export class ChangedFunctionsObserver {
   /** The places that ran under faults, by the index of the episode. */
   private readonly entered: Set<string>[] = [];
   private episode = 0;
-  /** The places at which faults began. */
-  private readonly hits: string[] = [];
   private reaches: readonly ChangedFunction['reach'][] | undefined;
 
   constructor(private readonly files: readonly ChangedFile[]) {}
@@ -33,9 +25,7 @@ export class ChangedFunctionsObserver {
   readonly onEvent = (event: RunEvent): void => {
     if (event.kind !== 'fault' || event.phase !== 'inject' || this.reaches) return;
     const entered = this.entered[this.episode] ?? this.watch();
-    if (!event.at) return;
-    entered.add(event.at.function);
-    this.hits.push(event.at.function);
+    if (event.at) entered.add(event.at.function);
   };
 
   onEpisodeEnd(): void {
@@ -53,20 +43,15 @@ export class ChangedFunctionsObserver {
     });
   }
 
-  conclude({ options }: RunRecord): { readonly changed?: ChangeInRun } {
-    const { matched, reaches, hits } = this;
+  conclude(): { readonly changed?: ChangeReach } {
+    const { matched, reaches, entered } = this;
     if (!reaches) return {};
-    const episodes = Math.max(1, countEpisodes(options));
-    const byEpisode = Array.from({ length: episodes }, (_, index) =>
-      matched.filter(({ places }) => places.some((place) => this.entered[index]?.has(place))).map(({ name }) => name),
-    );
-    const functions = matched.map((each, index) => ({
+    const functions = matched.map(({ places, ...each }, index) => ({
       ...each,
       reach: reaches[index] ?? 'never',
-      episodes: byEpisode.filter((names) => names.includes(each.name)).length,
-      faults: hits.filter((place) => each.places.includes(place)).length,
+      episodes: entered.filter((ran) => places.some((place) => ran.has(place))).length,
     }));
-    return { changed: { episodes, functions, byEpisode } };
+    return { changed: { functions } };
   }
 
   private watch(): Set<string> {

@@ -5,7 +5,10 @@ import { parseLockName, splitFunctionName } from '../../../core/ports/function-n
 import type { SeenFunction } from '../../../core/ports/functions.js';
 import type { ChangedBlock, ChangedFile, ChangedFunction } from '../../../results/store/change.js';
 
-export type MatchedFunction = Omit<ChangedFunction, 'reach' | 'episodes' | 'faults'>;
+export interface MatchedFunction extends Omit<ChangedFunction, 'reach' | 'episodes'> {
+  /** Its entry, its closures and its locks. An inlined function may show only at one of the others. */
+  readonly places: readonly string[];
+}
 
 type Declared = Pick<SeenFunction, 'name' | 'package' | 'file' | 'line' | 'isListed'>;
 type Located = Declared & { readonly line: number };
@@ -13,18 +16,9 @@ type Located = Declared & { readonly line: number };
 /** What module caches and registries add to a folder: `raft/v3@v3.6.0`, `openraft-0.9.7`. */
 const VERSION = /(\/v\d+)?@v\d[^/]*|\/v\d+(?=\/)|-\d+\.\d+\.\d+[^/]*(?=\/)/g;
 
-/** A name that more functions have than this does not tell which of them is called. */
-const MOST_NAMESAKES = 2;
-
-const MOST_CALLEES = 6;
-
 export function matchChange(files: readonly ChangedFile[], all: readonly Declared[]): MatchedFunction[] {
   const located = all.filter((each): each is Located => each.file !== undefined && each.line !== undefined);
   const byBase = groupBy(located, ({ file = '' }) => posix.basename(file));
-  const byLastName = groupBy(
-    all.filter(isNamed),
-    ({ name }) => /(\w+)(\[.*\]|<.*>|\(.*)?$/.exec(name.replace(/\(\*?\w+(\[.*?\])?\)\./, ''))?.[1],
-  );
   return files.flatMap(({ path, blocks }) => {
     const inFile = sourceOf(path, blocks, byBase.get(posix.basename(path)) ?? []);
     const byFunction = groupBy(blocks, (block) => functionOf(block, inFile));
@@ -33,23 +27,7 @@ export function matchChange(files: readonly ChangedFile[], all: readonly Declare
       const end = Math.max(...own.map(({ to }) => to));
       const next = inFile.find((each) => isNamed(each) && each.line > Math.max(end, main.line))?.line ?? Infinity;
       const places = inFile.filter(({ line }) => line >= main.line && line < next).map(({ name }) => name);
-      const callees = own
-        .flatMap(({ calls }) => calls)
-        .flatMap((call) => {
-          const namesakes = byLastName.get(call) ?? [];
-          const near = namesakes.filter((each) => each.package === main.package);
-          return [namesakes, near].find(({ length }) => length <= MOST_NAMESAKES) ?? [];
-        })
-        .map(({ name }) => name);
-      return {
-        name: main.name,
-        file: path,
-        line: main.line,
-        weight: own.reduce((sum, { weight }) => sum + weight, 0),
-        words: [...new Set(own.flatMap(({ words }) => words.split(' ')))].join(' '),
-        places,
-        callees: [...new Set(callees)].filter((name) => !places.includes(name)).slice(0, MOST_CALLEES),
-      };
+      return { name: main.name, file: path, line: main.line, places };
     });
   });
 }

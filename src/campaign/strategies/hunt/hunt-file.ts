@@ -19,8 +19,6 @@ export const huntFileSchema = searchFileSchema.extend({
     culprits: true,
     avoided: true,
     night: true,
-    reachedChange: true,
-    aimed: true,
   }).shape,
   /** Absent if the backend is the simulator. */
   backend: z.string().optional(),

@@ -80,7 +80,7 @@ export const HUNT_RULES: CampaignRules = {
         ...(commands.length > 0 && {
           commands: { counts: sumOfCommands(commands.map(({ counts }) => counts)), closed },
         }),
-        ...(changed && { changed, reachedChange: states.flatMap((state) => state.reachedChange ?? []) }),
+        ...(changed && { changed }),
         lastRun,
         ...(new Set(ends).size > 1 && { ends }),
         reached,

@@ -5,18 +5,18 @@ import type { ChangedFunction } from '../../store/change.js';
 import { describeChange } from '../../words/describe-change.js';
 import { html, type Markup } from '../page/markup.js';
 
-/** How the functions ran that `--changed-since` aims at. */
+/** How the functions ran that the change of `--changed-since` touches. */
 export function changeSection(campaign: CampaignRecord): Markup | undefined {
   const change = describeChange(campaign);
   if (!change) return undefined;
   const rows = change.groups.flatMap(({ title, functions }) => functions.map((each) => row(title, each)));
-  const table = html`<table class="stack"><thead><tr><th scope="col">Function</th><th scope="col">Result</th><th scope="col" class="number">Episodes</th><th scope="col" class="number">Faults at it</th></tr></thead>
+  const table = html`<table class="stack"><thead><tr><th scope="col">Function</th><th scope="col">Result</th><th scope="col" class="number">Episodes</th></tr></thead>
 <tbody>${rows}</tbody></table>
 <p class="lede">“Episodes” counts those in which the function ran after a fault had begun. A function that ran may still have changed lines that did not.</p>`;
   return html`<section id="change"><h2>The change</h2><p style="overflow-wrap:anywhere">${change.summary} ${change.unmatched}</p>
 ${rows.length === 0 ? undefined : table}</section>`;
 }
 
-function row(title: string, { name, file, line, episodes, faults }: ChangedFunction): Markup {
-  return html`<tr><th scope="row" style="overflow-wrap:anywhere"><code>${shortName(name)}</code><br><span class="muted">${file}:${line}</span></th><td class="nowrap">${title}</td><td class="number" data-label="episodes">${grouped(episodes)}</td><td class="number" data-label="faults at it">${grouped(faults)}</td></tr>`;
+function row(title: string, { name, file, line, episodes }: ChangedFunction): Markup {
+  return html`<tr><th scope="row" style="overflow-wrap:anywhere"><code>${shortName(name)}</code><br><span class="muted">${file}:${line}</span></th><td class="nowrap">${title}</td><td class="number" data-label="episodes">${grouped(episodes)}</td></tr>`;
 }

@@ -30,6 +30,9 @@ const episodeWith = (id: string, functions: readonly string[]): RememberedEpisod
   reached: functions.map(pointOfFunction),
 });
 
+const episodesReaching = ({ episodes }: HuntMemory, name: string): string[] =>
+  episodes.flatMap(({ id, reached }) => (reached.includes(pointOfFunction(name)) ? id : []));
+
 class Nights {
   memory = undefined as unknown as HuntMemory;
   readonly results: NightlyResult[] = [];
@@ -89,7 +92,7 @@ describe("a hunt's memory", () => {
     // What is oldest has made way.
     const remembered = new Remembered(nights.memory);
     expect([0, 4].map((night) => remembered.hasReached(pointOfFunction(`function ${night} 1`)))).toEqual([false, true]);
-    expect(remembered.episodesReaching(['function 4 1'])).toHaveLength(1);
+    expect(episodesReaching(nights.memory, 'function 4 1')).toHaveLength(1);
   }, 120_000);
 
   it('changes only in the lines of what a night has done differently', () => {
@@ -103,10 +106,10 @@ describe("a hunt's memory", () => {
     expect(huntMemorySchema.parse(JSON.parse(after))).toEqual(nights.memory);
   });
 
-  it('finds the episodes of a function, also after it was renamed and reached again', () => {
+  it('keeps the episode of a function, also after it was renamed and reached again', () => {
     const nights = new Nights().add({ ran: ['save', 'load'], episodes: [episodeWith('first', ['save', 'load'])] });
     nights.add({ code: 'b', ran: ['store', 'load'], episodes: [episodeWith('second', ['store'])] });
-    const idsOf = (name: string) => new Remembered(nights.memory).episodesReaching([name]).map(({ id }) => id);
+    const idsOf = (name: string) => episodesReaching(nights.memory, name);
     expect(['load', 'store', 'other'].map(idsOf)).toEqual([['first'], ['second'], []]);
     expect(nights.progress.functions).toBe(2);
   });

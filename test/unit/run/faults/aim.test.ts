@@ -18,7 +18,7 @@ function aimAt(functions: Pick<FunctionTracer, 'names' | 'next'>): EntryWaiter {
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],
     leader: () => undefined,
-    functions: { ...(functions as FunctionTracer), limits: new Set() },
+    functions: functions as FunctionTracer,
     load: undefined,
     signal: new AbortController().signal,
   });
@@ -35,7 +35,7 @@ async function sweep(own: string[], path: readonly string[]): Promise<string[]> 
     },
   });
   const [nemesis, random, hit] = [waitingAt('own-code'), new Random(1), [] as string[]];
-  while (!aim.hasSwept(nemesis, hit.length)) hit.push((await aim.next(nemesis, random, () => 1e6))?.function ?? '');
+  while (!aim.hasSwept(nemesis, hit.length)) hit.push((await aim.next(nemesis, random, 1e6))?.function ?? '');
   return hit;
 }
 
@@ -60,19 +60,7 @@ it('about half of the waits for a rare place are for those that have run, howeve
     next: async (wanted) => void awaited.push(wanted.functions),
   });
   const random = new Random(1);
-  for (let wait = 0; wait < 60; wait++) await aim.next(waitingAt('rare'), random, () => 1e6);
+  for (let wait = 0; wait < 60; wait++) await aim.next(waitingAt('rare'), random, 1e6);
   const ofRun = awaited.filter((places) => places.every((place) => known.indexOf(place) < 4));
   expect(ofRun.length).toSatisfy((waits) => waits > 18 && waits < 42);
-});
-
-it('a list of places takes each in turn, although every request passes them in one order', async () => {
-  const path = ['main.serve', 'main.serve#lock1', 'main.store'];
-  const aim = aimAt({
-    names: () => [...path, 'main.other'],
-    next: async ({ functions }) => ({ function: path.find((place) => functions.includes(place)) }) as PausedEntry,
-  });
-  const [nemesis, random, hit] = [waitingAt('any-of:store|serve|serve#lock1|gone'), new Random(1), [] as unknown[]];
-  while (hit.length < 9) hit.push((await aim.next(nemesis, random, () => 1e6))?.function);
-  expect(new Set(hit)).toEqual(new Set(path));
-  expect(() => aim.requireKnown(waitingAt('any-of:gone|lost'))).toThrow('waits for the function "gone"');
 });

@@ -1,5 +1,4 @@
 // Finds the declarations that a hunk changes. It goes by indentation, which works in every language and with part of a file.
-import { wordsOf } from '../../../../core/ports/function-names.js';
 import type { ChangedBlock } from '../../../../results/store/change.js';
 
 export interface Hunk {
@@ -35,26 +34,15 @@ const DATA =
 
 const FUNCTION = /^func\b|\bfn \w/;
 
-const LOGGING =
-  /^([\w.()]*\.)?(log|logger|lg|plog|LOG|LOGGER|tracing|zap)(\.|::)|^(\w+\.)*(debug|trace|info|notice|warn)f?!?\(/i;
-
-/** The name in a call, unless it is of Go's standard library or one that many types have. */
-const CALL =
-  /\b(?<!\b(fmt|context|errors|time|strings|bytes|sort|os|atomic)\.)(?!(Error|String|Logger|R?(Un)?[Ll]ock|new)\()\w+(?=\()/g;
-
-const LOGGING_WEIGHT = 0.1;
-
-/** A call this many lines from a changed one counts as near it. */
-const NEAR_LINES = 3;
-
-const MOST = { words: 60, calls: 12, heading: 200 } as const;
+const LONGEST_HEADING = 200;
 
 /** Changes of comments and of white space count for nothing. Neither does a function that is removed as a whole. */
 export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
   const all = linesOf(hunk);
   const [before, after] = ['+', '-'].map((other) => all.filter(({ sign }) => sign !== other)) as [Line[], Line[]];
   const changed = withoutReformatted(all);
-  const byDeclaration = new Map<Line, { isOpen: boolean; lines: Line[] }>();
+  /** The changed declarations, and whether each may begin above the hunk. */
+  const declarations = new Map<Line, boolean>();
   for (const side of [before, after]) {
     for (const [line, chain] of chainsOf(side)) {
       const declaration = changed.has(line) ? chain.find(({ code }) => !CONTAINER.test(code)) : undefined;
@@ -62,34 +50,20 @@ export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
       const isInner = declaration.indent > 0 ? !FUNCTION.test(declaration.code) : CONTINUATION.test(declaration.code);
       const isOpen = isInner && declaration === chain[0];
       if (declaration.sign === '-' && !isOpen) continue;
-      const own = byDeclaration.get(declaration) ?? { isOpen, lines: [] };
-      own.lines.push(line);
-      byDeclaration.set(declaration, own);
+      if (!declarations.has(declaration)) declarations.set(declaration, isOpen);
     }
   }
-  return [...byDeclaration].flatMap(([declaration, { isOpen, lines }]) => {
+  return [...declarations].flatMap(([declaration, isOpen]) => {
     const heading = isOpen ? hunk.heading : declaration.code;
     if (heading && DATA.test(heading)) return [];
     // A removed line lay between two others, and the second may already be in the next function.
     const from = declaration.sign === '-' ? declaration.number - 1 : declaration.number;
     const to = declaration.sign === '-' ? from : lastLineOf(declaration, after);
-    const near = after.filter(
-      ({ number }) =>
-        number > from && number <= to && lines.some((line) => Math.abs(line.number - number) <= NEAR_LINES),
-    );
-    const telling = lines.filter(({ code }) => !LOGGING.test(code));
-    const words = new Set(wordsOf(telling.map(({ code }) => withoutTexts(code)).join(' ')).split(' '));
-    const calls = [...telling.filter((line) => line.sign === '+' && (isOpen || line !== declaration)), ...near]
-      .filter(({ code }) => !LOGGING.test(code))
-      .flatMap(({ code }) => withoutTexts(code).match(CALL) ?? []);
     return {
       from,
       to,
       ...(isOpen && { isOpen }),
-      ...(heading && (!isOpen || FUNCTION.test(heading)) && { heading: heading.slice(0, MOST.heading) }),
-      weight: telling.length + LOGGING_WEIGHT * (lines.length - telling.length),
-      words: [...words].slice(0, MOST.words).join(' '),
-      calls: [...new Set(calls)].slice(0, MOST.calls),
+      ...(heading && (!isOpen || FUNCTION.test(heading)) && { heading: heading.slice(0, LONGEST_HEADING) }),
     };
   });
 }
@@ -142,8 +116,4 @@ function lastLineOf(declaration: Line, side: readonly Line[]): number {
       index > 0 && (indent < declaration.indent || (indent === declaration.indent && !CONTINUATION.test(code))),
   );
   return below.at(end < 0 ? -1 : end - 1)?.number ?? declaration.number;
-}
-
-function withoutTexts(code: string): string {
-  return code.replace(/"(\\.|[^"\\])*"/g, '');
 }

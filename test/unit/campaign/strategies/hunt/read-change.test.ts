@@ -189,14 +189,11 @@ describe.each([3, 1000])('with %i lines of context, a change', (context) => {
   });
 });
 
-it('a changed function has its locks, its closures and what it calls there, and a changed log line counts little', async () => {
+it('a changed function has its locks and its closures, and a changed field or constant is none', async () => {
   const [put] = await changed('go', 's.flush()', 's.flush(); s.count++', 1000);
   expect(put).toMatchObject({
     places: ['kv.(*Store).Put', 'kv.(*Store).Put#lock1', 'kv.(*Store).Put.func1'],
-    callees: ['kv.(*Store).flush'],
-    weight: 2,
   });
-  expect(await changed('go', '"stored"', '"kept"', 1000)).toMatchObject([{ weight: 0.2 }]);
   expect(await changed('java', 'limit = 1', 'limit = 2', 1000)).toEqual([]);
   expect(await changed('rust', 'u8 = 1', 'u8 = 2', 1000)).toEqual([]);
 });
