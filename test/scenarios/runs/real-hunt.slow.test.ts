@@ -49,14 +49,15 @@ async function hunted(
   return { record: huntFileOf(record), campaign: record, store, runs: store.named('') };
 }
 
-/** Performs each run with no more load than a short history needs. */
+/** Performs each run with no more load than a short history needs. A run that measures the rate needs all of it. */
 function lightPool(start?: Backend['start']): Pool {
   const own = new RunPool(0, catalogueWith(start));
   return {
     width: () => 1,
     close: () => own.close(),
     perform({ options, ...request }, environment) {
-      const light = { rate: Math.min(options.rate, 20), timeLimitMs: Math.min(options.timeLimitMs, 10_000) };
+      const rate = request.observes === 'calibration' ? options.rate : Math.min(options.rate, 20);
+      const light = { rate, timeLimitMs: Math.min(options.timeLimitMs, 10_000) };
       return own.perform({ ...request, options: { ...options, ...light } }, environment);
     },
   };
