@@ -1,4 +1,5 @@
 # Copy into .gitlab-ci.yml, and add a schedule. Replace NAME by your system, and BUILD by the command that builds it.
+# BUILD must work on a clean checkout. Join several commands with &&, and add no comment after them.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
 # `--allow-git=root` lets npm 12 install it from a git URL. Only the dependencies in your own package.json may come from git.
 # The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. Several runners need a distributed cache.
@@ -70,7 +71,7 @@ change:
     # A new bug fails the job, unless the commit before the change has it too.
     - git checkout --quiet --force "$base"
     # A stale build would make the change's own bug look old.
-    - git clean -dffxq --exclude=/bugs --exclude=/results --exclude=/node_modules
+    - git clean -dffxq --exclude=/bugs --exclude=/results --exclude=node_modules
     - (BUILD) || exit 1
     - npx --no assay replay results/latest --on-base --results results/base
   artifacts:

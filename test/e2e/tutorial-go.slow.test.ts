@@ -52,7 +52,7 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
       expect(verdicts).toEqual(['invalid', 'valid', 'valid', 'valid', 'valid', 'valid', 'valid']);
       const workflow = readFileSync(join(folder, '.github/workflows/assay.yml'), 'utf8');
       expect(workflow).toContain('assay hunt quorum-store');
-      expect(workflow).not.toMatch(/run: .*\b(NAME|BUILD)\b/);
+      expect(workflow).not.toMatch(/^ .*\b(NAME|BUILD)\b/m);
     },
     1_200_000,
   );

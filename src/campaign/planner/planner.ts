@@ -177,12 +177,7 @@ export class Planner {
     this.hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
     standard.learn(turn.number, run, Math.round(this.earlierMs + environment.budget.spentMs()));
     avoidance.learn(turn.number, run);
-    // What ran in the program before a resumed hunt says nothing of its present one.
-    if (run.changed)
-      state.changed = sumOfChangeReach([
-        state.changedAfter === turn.number - 1 ? undefined : state.changed,
-        run.changed,
-      ]);
+    if (run.changed) state.changed = sumOfChangeReach([state.changed, run.changed]);
     for (const source of this.sources) source.learn?.(turn, plan, made);
   }
 }

@@ -30,7 +30,11 @@ export function scaleRunsToTiming({ state, drawer, options }: HuntContext, timin
 /** Records the hash of the guests' program. Returns whether a resumed hunt has tested another one so far. */
 export function recordProgramHash({ state }: HuntContext, programHash: string | undefined): boolean {
   const hasChanged = differsAtAll(state.programHash, programHash);
-  if (hasChanged) state.changedAfter = state.lastRun;
+  if (hasChanged) {
+    state.changedAfter = state.lastRun;
+    // Which functions ran in the old program says nothing of this one.
+    delete state.changed;
+  }
   state.programHash = programHash ?? state.programHash;
   return hasChanged;
 }

@@ -109,16 +109,12 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
   });
 }
 
-/** An unknown run that today's plan lacks cannot be repeated. The plan's other runs replace it. */
-function withPlan({ runs: all, replaced = [] }: CampaignRecord, plan: CampaignPlan): Partial<CampaignRecord> {
-  const runs = all.filter((run) => !isInterrupted(run));
-  const gone = runs.filter(
-    ({ title, verdict }) => verdict === 'unknown' && plan.runs.every((each) => each.title !== title),
-  );
+/** An unknown run that today's plan lacks cannot be repeated, so it counts as one that was never made. */
+function withPlan({ runs }: CampaignRecord, plan: CampaignPlan): Partial<CampaignRecord> {
+  const titles = new Set(plan.runs.map(({ title }) => title));
   return {
     plan,
-    runs: runs.filter((run) => !gone.includes(run)),
-    ...(gone.length > 0 && { replaced: [...replaced, ...gone] }),
+    runs: runs.filter((run) => !isInterrupted(run) && (run.verdict !== 'unknown' || titles.has(run.title))),
   };
 }
 
