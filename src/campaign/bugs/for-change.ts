@@ -16,9 +16,9 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { setupOfSchedule } from '../../run/record/setup.js';
 import { changesBetween } from '../changed/changes.js';
-import { givenOptionsOf } from '../changed/given-options.js';
 import { bugsAfterNight } from './after-night.js';
 import { openBugFolder } from './open-folder.js';
+import { historyOf, schedulesAfter } from './record-night.js';
 
 /**
  * The folder as a change sees it: the bugs that occurred in the last night count as accepted. That also makes their match
@@ -45,17 +45,8 @@ export async function recordBesideFolder(
   Object.assign(state, told);
   const failing = state.news.filter(({ verdict }) => verdict === 'invalid');
   if (failing.length === 0) return;
-  const schedules = new Map(before.schedules);
-  for (const { examined } of state.occurrences)
-    if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
   const path = own.file(BUGS_COPY_FOLDER);
-  const history = {
-    system: record.system,
-    systemOptions: givenOptionsOf(record),
-    traces: record.hunt?.traces,
-    nights: [],
-  };
-  writeBugFolder({ path, bugs, schedules, history });
+  writeBugFolder({ path, bugs, schedules: schedulesAfter(before, state), history: historyOf(record, []) });
   for (const news of failing) news.replay = replayFileCommand(pathOfBug(path, news));
 }
 

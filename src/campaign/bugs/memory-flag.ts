@@ -1,6 +1,5 @@
-import { relative } from 'node:path';
-import { shellQuote } from '../../core/kernel/quote.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { quotedPath } from '../../run/record/replay-command.js';
 
 /** The flag with which a hunt is planned from the memory that an earlier night began with. */
 export const MEMORY_FLAG = 'memory-of';
@@ -18,8 +17,7 @@ const IN_COMMAND = new RegExp(`( --[\\w-]*${MEMORY_FLAG}) (?:'[^']*'|\\\\.|[^\\s
  */
 export function withMemoryFlag({ command, hunt }: CampaignRecord, folder: string, flag = MEMORY_FLAG): string {
   if (!hunt?.night) return command;
-  const near = relative('', folder);
-  const value = hunt.night.memory ? shellQuote(near.startsWith('..') ? folder : near) : NO_MEMORY;
+  const value = hunt.night.memory ? quotedPath(folder) : NO_MEMORY;
   if (!IN_COMMAND.test(command)) return `${command} --${flag} ${value}`;
   return command.replace(IN_COMMAND, (_, given) => `${given} ${value}`);
 }

@@ -2,7 +2,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { testedTotalsOf } from '../../results/report/campaign/sum-counts.js';
 import { BUGS_COPY_FOLDER, type BugFolder, pathOfBug, writeBugFolder } from '../../results/store/bug-folder.js';
-import type { BugReplay, BugsState, NightlyResult } from '../../results/store/bugs.js';
+import type { BugReplay, BugsState, NightlyHistory, NightlyResult } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
@@ -44,10 +44,8 @@ export async function recordNight(own: RunFolder, state: BugsState, judged: () =
     progress: memory?.progress,
   };
   const nights = [...earlier.map(night.progress ? withoutLost : (each) => each), night].slice(-MOST_NIGHTS);
-  const schedules = new Map(before.schedules);
-  for (const { examined } of state.occurrences)
-    if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
-  const history = { system: record.system, systemOptions: givenOptionsOf(record), traces: record.hunt?.traces, nights };
+  const schedules = schedulesAfter(before, state);
+  const history = historyOf(record, nights);
   const copy = own.file(BUGS_COPY_FOLDER);
   for (const news of state.news.filter(({ verdict }) => verdict === 'invalid')) {
     news.replay = replayFileCommand(pathOfBug(state.folder, news));
@@ -60,6 +58,18 @@ export async function recordNight(own: RunFolder, state: BugsState, judged: () =
   } finally {
     if (state.news.some(({ fixed }) => !fixed)) writeBugFolder({ path: copy, bugs, schedules, history });
   }
+}
+
+/** The folder's schedules, and those that the campaign has shrunk. */
+export function schedulesAfter(before: BugFolder, { occurrences }: BugsState): BugFolder['schedules'] {
+  const schedules = new Map(before.schedules);
+  for (const { examined } of occurrences)
+    if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
+  return schedules;
+}
+
+export function historyOf(record: CampaignRecord, nights: NightlyResult[]): NightlyHistory {
+  return { system: record.system, systemOptions: givenOptionsOf(record), traces: record.hunt?.traces, nights };
 }
 
 function withoutLost(night: NightlyResult): NightlyResult {

@@ -22,7 +22,7 @@ export const FILE_OPERATION_TRIED = 'crash at ';
 /** The room of each part of the memory. Together they stay under 2 MB. What is oldest makes way. */
 const MOST_BYTES = { points: 800_000, episodes: 500_000, tried: 400_000, played: 100_000, situations: 50_000 } as const;
 
-/** Shares are kept over this many episodes. Over all, a source that is new to the cluster would get whole nights. */
+/** Only the work of this many episodes is remembered. Otherwise a new source would take whole nights to catch up. */
 const RECENT_EPISODES = 500;
 
 const MOST_OPEN_LEADS = 30;

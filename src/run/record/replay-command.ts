@@ -41,8 +41,13 @@ export function replayCommand(options: RunOptions, system?: Pick<System, 'option
 
 /** The command that repeats a run with a schedule, which does not fit on a command line. */
 export function replayFileCommand(file: string): string {
-  const near = relative('', file);
-  return `npx --no assay replay ${shellQuote(near.startsWith('..') ? file : near)}`;
+  return `npx --no assay replay ${quotedPath(file)}`;
+}
+
+/** A path for a command line: relative if it is within the working folder. */
+export function quotedPath(path: string): string {
+  const near = relative('', path);
+  return shellQuote(near.startsWith('..') ? path : near);
 }
 
 export type Flag = [name: string, value?: string];

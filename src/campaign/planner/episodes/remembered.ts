@@ -65,7 +65,7 @@ export class Remembered {
     );
   }
 
-  /** Each with how much that is rare it has reached: a point that only one night has reached counts as 1. */
+  /** `rarity` adds up an episode's coverage points. A point that n nights have reached counts as 1/n. */
   episodes(): (RememberedEpisode & { readonly rarity: number })[] {
     const { episodes, points } = this.memory;
     return episodes.map((episode) => ({

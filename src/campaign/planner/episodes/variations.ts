@@ -8,7 +8,7 @@ const BEST = 6;
 /** A variation of a variation must not grow for ever. */
 const MOST_NEMESES = 6;
 
-/** An episode of an earlier night counts as one of tonight's run with this number. */
+/** An episode of an earlier night is ranked as if tonight's run with this number had played it. */
 const REMEMBERED_AS_RUN = 10;
 
 /** Episodes that reached something new, tonight or earlier, with other times and one more fault. */

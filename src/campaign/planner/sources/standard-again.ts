@@ -12,13 +12,15 @@ const IN_A_RUN = 4;
 export function standardAgain(search: Search): Source | undefined {
   const { state, record, drawer, standard, episodes } = search;
   if (!state.classics?.earlier?.length) return undefined;
+  let listed: Promise<[StandardScenario[], StandardScenario[]]> | undefined;
   let left: StandardScenario[] | undefined;
   return {
     async next(turn) {
       const { number, seed } = turn;
       if (!episodes) {
-        const since = number - (await standard.opening()).length;
-        const due = (await standard.earlier())[since / STANDARD_EVERY - 1];
+        listed ??= Promise.all([standard.opening(), standard.earlier()]);
+        const [opening, earlier] = await listed;
+        const due = earlier[(number - opening.length) / STANDARD_EVERY - 1];
         return due && (await standardRun(search, due, turn));
       }
       // By now the first run has ended, and has played some of them.
