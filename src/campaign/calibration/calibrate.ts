@@ -8,6 +8,7 @@ import { ownFlagName } from '../../run/record/replay-command.js';
 import { FULL_RATE } from '../runs/observers/timing.js';
 import type { RunRequest } from '../runs/run-request.js';
 import type { RunSummary } from '../runs/run-summary.js';
+import { leaderLoss, UNTIL_REPLACED } from './measuring-faults.js';
 import { serverLimitsOf } from './server-limits.js';
 
 /** How long the load runs at the full rate before the first fault. */
@@ -94,9 +95,8 @@ export class Calibrator {
 
   private async faultsFor(like: RunOptions): Promise<{ nemeses: RunOptions['nemeses']; hasLeader: boolean }> {
     const { catalogue } = this;
-    const step = { after: 'calm', duration: '100ms' };
-    const cut = { name: 'partition', options: { shape: 'isolate-leader', ...step, until: 'served' } };
-    const kill = { name: 'kill', options: { target: 'one', ...step } };
+    const cut = leaderLoss({ ...UNTIL_REPLACED, duration: '100ms' });
+    const kill = { name: 'kill', options: { target: 'one', after: 'calm', duration: '100ms' } };
     const specs = [cut, kill].filter(
       ({ name }) => isBuiltInNemesis(name, catalogue) && this.chosen.allows?.(name) !== false,
     );

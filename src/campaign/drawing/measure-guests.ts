@@ -6,6 +6,7 @@ import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import type { Progress } from '../../run/record/progress.js';
 import { performTrial } from '../../run/trial.js';
 import { withSufficientTimeLimit } from '../calibration/calibrate.js';
+import { leaderLoss } from '../calibration/measuring-faults.js';
 import type { CampaignEnvironment } from '../runs/environment.js';
 import { calibrationObserver } from '../runs/observers/timing.js';
 import { allowsAnyOptions } from './chosen-nemeses.js';
@@ -46,9 +47,7 @@ export interface GuestMeasurement {
 export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {
   const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
   const measuring = {
-    nemeses: allowsAnyOptions('partition', drawer.target.givenOptions.nemeses)
-      ? [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }]
-      : [],
+    nemeses: allowsAnyOptions('partition', drawer.target.givenOptions.nemeses) ? [leaderLoss(pace)] : [],
     timeLimitMs: 20_000 / haste,
     rate: 25 * haste,
     // Enough clients that one is free even while all the others wait for the former leader.

@@ -91,6 +91,6 @@ export interface CampaignRules {
 }
 
 /** Builds the `propose` function of a turn with a single run. */
-export function proposeOneRun(request: () => RunRequest | Promise<RunRequest>): WorkUnit['propose'] {
+export function proposeOneRun(request: () => ReturnType<WorkUnit['propose']>): WorkUnit['propose'] {
   return (before) => (before ? undefined : request());
 }

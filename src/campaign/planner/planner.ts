@@ -2,7 +2,7 @@ import { hash32 } from '../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { sumOfChangeReach } from '../../results/store/change.js';
 import { withChosenOnly } from '../drawing/chosen-nemeses.js';
-import type { PreviewRun, WorkUnit } from '../loop/strategy.js';
+import { type PreviewRun, proposeOneRun, type WorkUnit } from '../loop/strategy.js';
 import type { RunRequest } from '../runs/run-request.js';
 import type { RunSummary } from '../runs/run-summary.js';
 import { FailureAvoidance } from './avoidance.js';
@@ -14,22 +14,27 @@ import { repeatsAlone } from './follow-ups/repeats.js';
 import { nightLogger } from './night-logger.js';
 import { PlayedScenarios } from './played-scenarios.js';
 import { possibleScenarios } from './possible-scenarios.js';
+import type { Requirement } from './requirement.js';
 import { teaches } from './run-overlap.js';
 import type { Search } from './search.js';
 import type { HuntContext, Plan, Source, Turn, TurnRuns } from './source.js';
 import { sharedEpisodes } from './sources/episodes.js';
 import { lastingFaults } from './sources/lasting-faults.js';
+import { missingEpisodes } from './sources/missing-evidence.js';
 import { openingRuns } from './sources/opening.js';
 import { otherScenarios } from './sources/other-scenarios.js';
 import { ownPlugins } from './sources/own-plugins.js';
 import { randomRuns } from './sources/random-runs.js';
 import { rememberedRuns } from './sources/remembered-runs.js';
+import { requiredRuns } from './sources/required-runs.js';
 import { standardAgain } from './sources/standard-again.js';
 import { standardRuns } from './sources/standard-runs.js';
 import { testCommandRuns } from './sources/test-commands.js';
 
 /** The sources, in the order in which they are asked. Each is undefined for a cluster that cannot have it. */
 const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
+  requiredRuns,
+  missingEpisodes,
   repeatsAlone,
   testCommandRuns,
   openingRuns,
@@ -50,7 +55,14 @@ const MOST_FAILED_STARTS = 3;
 
 const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true } as const;
 
-/** Chooses every run of a search. The campaign says when to stop. */
+interface PlannerOptions {
+  /** Sources of the campaign's own. Only the runs that measure the cluster come before theirs. Default: none. */
+  readonly first?: readonly Source[];
+  /** Whether some runs leave out the faults of known failures. Default: true. */
+  readonly avoidsKnown?: boolean;
+}
+
+/** Chooses every run of a hunt or a certification on one cluster. The campaign says when to stop. */
 export class Planner {
   private readonly search: Search;
   private readonly sources: readonly Source[];
@@ -59,19 +71,18 @@ export class Planner {
   private errorsInARow = 0;
   private hasComeUp = false;
 
-  /** @param first sources of the campaign's own. Only the runs that measure the cluster come before theirs. */
   constructor(
     hunt: HuntContext,
-    private readonly cluster: HuntedCluster,
+    readonly cluster: HuntedCluster,
     record: CampaignRecord,
-    first: readonly Source[] = [],
+    { first = [], avoidsKnown = true }: PlannerOptions = {},
   ) {
     const { state, drawer } = hunt;
     const { overlap, opening } = cluster;
     const remembered = new Remembered(state.night?.memory);
     const episodes = opening && new EpisodeMemory(hunt, record, opening, remembered);
     // A run with episodes is too costly to repeat a failure, so there a failure teaches as soon as it is counted.
-    const avoidance = new FailureAvoidance(hunt, record, overlap.lanes, (earlier, number) =>
+    const avoidance = new FailureAvoidance(hunt, avoidsKnown ? record : {}, overlap.lanes, (earlier, number) =>
       episodes ? true : teaches(overlap, earlier, number),
     );
     const standard = new PlayedScenarios(state.classics, drawer, state.lastRun > 0, remembered);
@@ -95,8 +106,12 @@ export class Planner {
     }
   }
 
-  /** One of them, for a campaign that numbers its turns itself. Waits for the cluster's pace, if the run needs that. */
-  async *turn(turn: Turn, peek: PreviewRun): AsyncGenerator<'wait', WorkUnit | undefined> {
+  /**
+   * One turn, for a campaign that numbers its turns itself or requires a run. Waits for the cluster's pace, if a drawn
+   * run needs that. Undefined if the search has given up.
+   */
+  async *turn(turn: Turn | Requirement, peek: PreviewRun): AsyncGenerator<'wait', WorkUnit | undefined> {
+    if ('kind' in turn) return this.requiredUnit(turn);
     const { cluster } = this;
     const { environment, episodes } = this.search;
     if (!this.mayGoOn()) return undefined;
@@ -104,7 +119,19 @@ export class Planner {
       yield 'wait';
       if (!environment.budget.hasTime() || !this.mayGoOn() || !(await cluster.measure?.(peek))) return undefined;
     }
-    return { ...this.unitOf(turn), isReady: () => episodes?.isReady(turn.number) ?? true };
+    // A script depends on no run in progress.
+    const isReady = () => turn.script !== undefined || (episodes?.isReady(turn.number) ?? true);
+    return { ...this.unitOf(turn), isReady };
+  }
+
+  /** A required run is made whole, even if the search has given up, and changes none of the drawn runs. */
+  private requiredUnit(required: Requirement): WorkUnit {
+    return {
+      propose: proposeOneRun(() => this.firstOf((source) => source.meet?.(required))),
+      learn: ([run]) => {
+        if (run) for (const source of this.sources) source.learnRequired?.(required, run);
+      },
+    };
   }
 
   private mayGoOn(): boolean {

@@ -1,9 +1,11 @@
 import type { HuntState } from '../../results/store/strategy-states.js';
+import type { StandardScenario } from '../../scenarios/standard.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import type { SearchEnvironment, SearchOptions } from '../loop/search.js';
 import type { RunRequest } from '../runs/run-request.js';
 import type { RunSummary, RunWithWarning } from '../runs/run-summary.js';
 import type { TimeBudget } from '../runs/time-budget.js';
+import type { Requirement } from './requirement.js';
 
 /** Proposes runs to the planner, which takes each from the first source that has one. */
 export interface Source {
@@ -17,12 +19,18 @@ export interface Source {
   followUp?(turn: Turn, made: TurnRuns): FollowUpRun | undefined | Promise<FollowUpRun | undefined>;
   /** Gets the runs of every turn, whichever source has planned it. */
   learn?(turn: Turn, plan: Plan, made: TurnRuns): void;
+  /** The run for what a certification requires. Undefined: that is another source's, or it takes no run. */
+  meet?(required: Requirement): Promise<RunRequest | undefined>;
+  /** Gets each required run, in place of `learn`. */
+  learnRequired?(required: Requirement, run: RunSummary): void;
 }
 
 export interface Turn {
   /** From 1, and counted over all shards. */
   readonly number: number;
   readonly seed: number;
+  /** The scenario of each episode, if a certification lacks just these. Default: the sources choose. */
+  readonly script?: readonly StandardScenario[];
 }
 
 export type TurnRuns = readonly [RunSummary, ...RunSummary[]];

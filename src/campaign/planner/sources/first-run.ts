@@ -11,6 +11,7 @@ import {
   POWER_LOSS_OF_ALL,
   type StandardScenario,
 } from '../../../scenarios/standard.js';
+import { leaderLoss, UNTIL_REPLACED } from '../../calibration/measuring-faults.js';
 import { auditNemeses } from '../../drawing/audits.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { type Episode, type RunWithEpisodes, withEpisodes } from '../../drawing/draw-episodes.js';
@@ -48,16 +49,12 @@ export async function firstRun(possible: RunFeasibility, seed: number | undefine
 /** Takes the leader away until another node serves, as often as the meter needs. Empty if no such fault is allowed. */
 function measuringEpisodes(possible: RunFeasibility, hasNoSuccessor: boolean): Episode[] {
   const kinds = aimableKinds(possible.kinds, (name) => isBuiltInNemesis(name, possible.target.catalogue));
-  const fault = kinds.includes('cut')
-    ? { name: 'partition', options: { shape: 'isolate-leader' } }
-    : kinds.includes('pause') && { name: 'pause', options: { target: 'leader' } };
-  if (!fault) return [];
-  const hold = hasNoSuccessor ? { duration: '1000ms' } : { until: 'served', duration: '500ms' };
+  const nemesis = kinds.includes('cut') ? 'partition' : kinds.includes('pause') && 'pause';
+  if (!nemesis) return [];
+  const times = hasNoSuccessor ? { after: 'calm', duration: '1000ms' } : { ...UNTIL_REPLACED, duration: '500ms' };
   return Array.from({ length: MEASURED_FAULT_COUNT }, (_, index) => ({
-    nemeses: [
-      { ...fault, options: { ...fault.options, after: 'calm', ...hold, interval: index === 0 ? '1000ms' : '200ms' } },
-    ],
-    scenario: fault.name === 'partition' && !hasNoSuccessor ? CUT_OFF_LEADER.name : undefined,
+    nemeses: [leaderLoss({ ...times, interval: index === 0 ? '1000ms' : '200ms' }, nemesis)],
+    scenario: nemesis === 'partition' && !hasNoSuccessor ? CUT_OFF_LEADER.name : undefined,
   }));
 }
 

@@ -1,14 +1,14 @@
 import { repeated } from '../../../core/contracts/scenario-steps.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
-import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findPlugin } from '../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../run/plan/unsupported-faults.js';
 import { CUT_OFF_LEADER, KILL_OF_ALL, type StandardScenario } from '../../../scenarios/standard.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { planOf } from '../episodes/mixed-run.js';
-import type { Plan, Source, Turn } from '../source.js';
+import type { Search } from '../search.js';
+import type { Source } from '../source.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
 
@@ -22,7 +22,7 @@ export interface MissingEvidence {
 }
 
 /** A run whose episodes are chosen, and not drawn. */
-export interface ScriptedRun {
+interface ScriptedRun {
   /** What the run is for. */
   readonly label: string;
   /** One for each episode. */
@@ -38,37 +38,36 @@ const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
 /** The source under which the episodes of scripted runs are counted. */
 export const MISSING_EVIDENCE = 'missing-evidence';
 
-/** Plays the scripted runs that a certification asks for. */
-export class ScriptedRuns implements Source {
-  private readonly wanted = new Map<number, ScriptedRun & { readonly seed: number }>();
+/** Plays the scripts that a certification asks for, and notes which standard scenarios have had their turn. */
+export function missingEpisodes({ drawer, record }: Search): Source {
   /** The scenario of each episode, by the number of the run. */
-  readonly played = new Map<number, readonly (string | undefined)[]>();
+  const played = new Map<number, readonly (string | undefined)[]>();
+  return {
+    async next({ number, seed, script }) {
+      if (!script) return undefined;
+      const { run, episodes } = await drawer.drawScenarios(script, seed, record.sources?.startCost);
+      const names = episodes.map(({ scenario }) => scenario);
+      played.set(number, names);
+      // Other shards have other runs under this number.
+      return { ...planOf(MISSING_EVIDENCE, run), number: undefined };
+    },
+    learn({ number, script }, _plan, [run]) {
+      const state = record.classics;
+      if (!script || !state || run.verdict === 'unknown' || run.stoppedBy) return;
+      const begun = (played.get(number) ?? []).slice(0, countEpisodes(run.options));
+      const isIdle = ({ name, confirmedBy }: StandardScenario) =>
+        state.unplayed.includes(name) && confirmedBy.every((kind) => !run.counts.faults[kind]?.confirmed);
+      // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
+      const idle = script.filter((each) => begun.includes(each.name) && isIdle(each));
+      record.leftOut.push(...idle.map(({ name }) => unfiredScenarioNote(name)));
+      state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
+    },
+  };
+}
 
-  constructor(
-    private readonly drawer: RunDrawer,
-    private readonly record: Pick<CampaignRecord, 'sources'>,
-  ) {}
-
-  /** Claims the turn with this number. */
-  want(number: number, script: ScriptedRun, seed: number): void {
-    this.wanted.set(number, { ...script, seed });
-  }
-
-  async next({ number }: Turn): Promise<Plan | undefined> {
-    const script = this.wanted.get(number);
-    if (!script) return undefined;
-    const { run, episodes } = await this.drawer.drawScenarios(
-      script.scenarios,
-      script.seed,
-      this.record.sources?.startCost,
-    );
-    this.played.set(
-      number,
-      episodes.map(({ scenario }) => scenario),
-    );
-    // Other shards have other runs under this number.
-    return { ...planOf(MISSING_EVIDENCE, run), number: undefined };
-  }
+/** The entry of `leftOut` for a standard scenario whose episode was played, but injected none of its faults. */
+export function unfiredScenarioNote(scenario: string): string {
+  return `${scenario} (its episode found no moment for the fault)`;
 }
 
 /** The runs that give what the evidence lacks, apart from its number of episodes. */

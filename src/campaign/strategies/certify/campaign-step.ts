@@ -1,8 +1,6 @@
-import type { Scenario } from '../../../core/contracts/scenario.js';
 import type { System } from '../../../core/contracts/system.js';
 import { isConcurrentRealTime, traitsByName } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
-import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findWorkload } from '../../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
@@ -10,25 +8,9 @@ import { mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { offeredOptions } from '../../../run/plan/offers.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { roundClientsToNodes } from '../../drawing/even-clients.js';
-import type { RunRequest } from '../../runs/run-request.js';
+import type { RequiredRun } from '../../planner/requirement.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedRun } from './run-matrix.js';
-
-/** A run that a campaign will perform. */
-export interface CampaignStep extends RunRequest {
-  /** Index among the runs that differ by their seeds alone. */
-  readonly repetition: number;
-  /**
-   * Only for runs on servers, whose `options` are not yet calibrated. `label` names the run's faults, and `optionsFor`
-   * returns the options for a given calibration.
-   */
-  readonly paced?: { readonly label: string; optionsFor(calibration: Calibration): RunOptions };
-  /** Only for randomized runs. Their `options` stand in for those that are drawn when their turn comes. */
-  readonly drawn?: Drawn | undefined;
-}
-
-/** One of the planner's turns, or a user's scenario with a run that suits a cluster of unknown pace. */
-export type Drawn = { readonly number: number } | { readonly scenario: Scenario; readonly unmeasured: RunOptions };
 
 /** @param label the run's faults, for its title. Default: its nemeses */
 export function stepFor(
@@ -37,7 +19,7 @@ export function stepFor(
   backend: string,
   run: PlannedRun,
   label = labelOf(backend, run),
-): CampaignStep {
+): RequiredRun {
   const { workload, repetition } = run;
   const title = `${workload} × ${label} (${backend}${repetition > 0 ? `, seed ${repetition + 1}` : ''})`;
   return { title, repetition, options: optionsOf(options, system, backend, run, title), keeps: 'always' };
@@ -84,9 +66,9 @@ function optionsOf(
 
 /** Turns on the optional parts of the step's workload. A step that needs the whole machine gets no costly part. */
 export function withOfferedOptions(
-  step: CampaignStep,
+  step: RequiredRun,
   { system, catalogue }: { readonly system: System; readonly catalogue: Catalogue },
-): CampaignStep {
+): RequiredRun {
   const { options, paced, alone } = step;
   const workload = findWorkload(system, options.workload, catalogue);
   const offered = offeredOptions(workload, system, ({ share = 1 }) => share === 1 || !alone);

@@ -11,14 +11,15 @@ import { buildOfCampaign } from '../../certificate/current-build.js';
 import { resumedBuild } from '../../certificate/one-build.js';
 import { isOfShard, requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
+import { unfiredScenarioNote } from '../../planner/sources/missing-evidence.js';
 import type { CampaignEnvironment, StoredCampaign } from '../../runs/environment.js';
 import { isInterrupted, matrixCellOf } from '../../runs/run-summary.js';
 import { withBudget } from '../../runs/time-budget.js';
 import { CertifyStrategy } from './certify-strategy.js';
 import { usersPluginsIn } from './chosen-plugins.js';
-import { unfiredScenarioNote, unfiredScenarios } from './needs.js';
+import { unfiredScenarios } from './needs.js';
 import type { CertifyOptions } from './options.js';
-import { type PlannedCampaign, planCampaign } from './plan-campaign.js';
+import { isVariedRun, type PlannedCampaign, planCampaign } from './plan-campaign.js';
 
 export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 'onFailure'>;
 
@@ -36,12 +37,12 @@ export async function certify(
   const { store, shard } = environment;
   requireJobs(environment);
   const planned = await planCampaign(given, environment.catalogue);
-  const { options, steps, command, words, usersPlugins, catalogue } = planned;
-  if (shard && shard.of > steps.length && !planned.needs) {
+  const { options, runs, command, words, usersPlugins, catalogue } = planned;
+  if (shard && shard.of > runs.length && !planned.needs) {
     throw new AssayError(
       'bad-argument',
-      `the campaign has ${steps.length} runs, too few for ${shard.of} shards`,
-      `Use at most ${steps.length} shards.`,
+      `the campaign has ${runs.length} runs, too few for ${shard.of} shards`,
+      `Use at most ${runs.length} shards.`,
     );
   }
   const { system, backends, profile, seed } = options;
@@ -103,7 +104,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
     const strategy = new CertifyStrategy(draft, planned, environment);
-    if (!isReplanned && strategy.isComplete())
+    if (!isReplanned && strategy.stoppingRule.isMet())
       throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${command}`);
     return runCampaign(folder, draft, strategy, environment);
   });
@@ -127,12 +128,15 @@ function canComplete({ runs, varied = [], shard }: CampaignRecord, stored: Campa
 }
 
 /** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */
-function planOf({ options, steps, faults, needs }: PlannedCampaign): CampaignPlan {
-  const runs = steps.map((step) => ({
-    ...matrixCellOf(step.options, step.title),
-    ...(step.drawn && { workload: 'random', nemesis: 'random', varied: true }),
+function planOf({ options, runs: listed, faults, needs }: PlannedCampaign): CampaignPlan {
+  const runs = listed.map((run) => {
+    if (isVariedRun(run))
+      return { title: run.title, ...run.options, workload: 'random', nemesis: 'random', varied: true };
     // Use the label, not the calibrated nemeses: each shard calibrates separately, but all must have the same plan.
-    ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
-  }));
+    return {
+      ...matrixCellOf(run.options, run.title),
+      ...(run.paced && { nemesis: run.paced.label, calibrated: true }),
+    };
+  });
   return campaignPlanSchema.parse({ options, runs, faults, ...(needs && { needs }) });
 }

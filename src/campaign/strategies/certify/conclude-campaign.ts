@@ -15,7 +15,6 @@ import type { CampaignRules } from '../../loop/strategy.js';
 import { mergeUnplayedScenarios } from '../../planner/played-scenarios.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { isInterrupted } from '../../runs/run-summary.js';
-import { describeReplacedRuns } from './more-evidence.js';
 import { hasNewViolation, judgeEvidence } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
@@ -95,6 +94,12 @@ function judgeTogether(
     summary: `Inconclusive. ${share}. Nothing was tested with ${untested.slice(0, MAX_NAMES).join(', ')}${more}.`,
     wayOut: 'Continue the campaign with a longer --budget, or without --budget.',
   };
+}
+
+/** "1 inconclusive run was repeated: …" */
+function describeReplacedRuns(replaced: readonly CampaignRun[]): string {
+  const ids = replaced.map(({ runId }) => runId).join(', ');
+  return `${count(replaced.length, 'inconclusive run')} ${replaced.length === 1 ? 'was' : 'were'} repeated: ${ids}.`;
 }
 
 /** How many combinations a sentence names at most. The report lists all. */

@@ -7,7 +7,6 @@ import { type Catalogue, findSystem, traitsOf } from '../../../run/catalogue/cat
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import type { TargetSystem } from '../../drawing/target.js';
-import type { HuntContext } from '../../planner/source.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import type { CertifyOptions } from './options.js';
 
@@ -30,18 +29,6 @@ export function drawerFor(options: CertifyOptions, backend: string, catalogue: C
 /** Whether drawn faults and loads suit the cluster, because its options are drawn with them or its pace is measured. */
 export function suitsDrawnRuns({ system, traits }: Pick<TargetSystem, 'system' | 'traits'>): boolean {
   return variesOptions(system) === true || isConcurrentRealTime(traits) || areGuests(system, traits);
-}
-
-/** The search for a certification's planner. It starts afresh in each command, because only the evidence is stored. */
-export function searchWith(
-  drawer: RunDrawer,
-  chosen: Pick<HuntContext['options'], 'seed' | 'calibration'>,
-  environment: HuntContext['environment'],
-  shards = 1,
-): HuntContext {
-  const { givenOptions, catalogue } = drawer.target;
-  const state = { lastRun: 0, reached: [], leads: [] };
-  return { options: { ...givenOptions, ...chosen }, environment: { ...environment, catalogue }, drawer, state, shards };
 }
 
 /** The drawn run with all that the user chose. If that asks more of the cluster than its faults allow for, it may be slow. */

@@ -5,6 +5,7 @@ import type { DurationForecast } from '../../loop/strategy.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { type TimeRange, UNBOUNDED_TIME } from '../../runs/time-range.js';
 import { isVariedRun } from './plan-campaign.js';
+import type { RandomizedRun } from './randomized-runs.js';
 
 /** The figures assumed for a server that has not been measured. */
 const USUAL = { startMs: 3000, restartMs: 1500, electionMs: 1500 } as const;
@@ -54,6 +55,9 @@ interface Sample {
   readonly wallMs?: number;
 }
 
+/** A run that has begun, or one that is still to be drawn. */
+type ForecastRun = RunRequest | (Pick<RandomizedRun, 'title' | 'options' | 'keeps'> & { readonly alone?: never });
+
 /** Estimates how long the planned runs of a certification will take, from the calibration and from the runs so far. */
 export class CertificationForecast implements DurationForecast {
   /** The runs in progress, by kind and title. */
@@ -64,7 +68,7 @@ export class CertificationForecast implements DurationForecast {
 
   /** @param planned returns the runs that were still to do at the start, with the current calibration */
   constructor(
-    private readonly planned: () => readonly RunRequest[],
+    private readonly planned: () => readonly ForecastRun[],
     private readonly record: { readonly calibration?: Calibration | undefined },
     private readonly jobs: number,
   ) {}
@@ -97,7 +101,7 @@ export class CertificationForecast implements DurationForecast {
   }
 
   /** The time of runs of a kind that has too few samples. */
-  private guessAt(runs: readonly [RunRequest, ...RunRequest[]]): TimeRange {
+  private guessAt(runs: readonly [ForecastRun, ...ForecastRun[]]): TimeRange {
     const [first] = runs;
     const work = runs.reduce((sum, run) => sum + this.workOf(run), 0);
     const meanMs = (kind: string) => {
@@ -112,16 +116,16 @@ export class CertificationForecast implements DurationForecast {
     return { leastMs: ms, mostMs: ms };
   }
 
-  private sumOf(timeOf: (runs: readonly [RunRequest, ...RunRequest[]]) => TimeRange): TimeRange {
-    const kinds = new Map<string, RunRequest[]>();
+  private sumOf(timeOf: (runs: readonly [ForecastRun, ...ForecastRun[]]) => TimeRange): TimeRange {
+    const kinds = new Map<string, ForecastRun[]>();
     for (const run of this.planned().filter(({ title }) => !this.ended.has(title))) {
       if (!kinds.get(kindOf(run))?.push(run)) kinds.set(kindOf(run), [run]);
     }
     const leastMs = { virtual: 0, real: 0 };
     let mostMs = 0;
     for (const runs of kinds.values()) {
-      const range = timeOf(runs as [RunRequest]);
-      leastMs[paceOf(runs[0] as RunRequest)] += range.leastMs;
+      const range = timeOf(runs as [ForecastRun]);
+      leastMs[paceOf(runs[0] as ForecastRun)] += range.leastMs;
       mostMs += range.mostMs;
     }
     // At best, the simulator does all its work while the runs in real time wait.
@@ -129,7 +133,7 @@ export class CertificationForecast implements DurationForecast {
   }
 
   /** The time that these runs of one kind will still take. */
-  private timeOf(runs: readonly [RunRequest, ...RunRequest[]], nowMs: number): TimeRange {
+  private timeOf(runs: readonly [ForecastRun, ...ForecastRun[]], nowMs: number): TimeRange {
     const [first] = runs;
     const pace = paceOf(first);
     const made = this.made.get(kindOf(first)) ?? [];
@@ -160,21 +164,21 @@ export class CertificationForecast implements DurationForecast {
   }
 
   /** A run's cost, comparable within its kind. For a real-time run, it is the expected milliseconds. */
-  private workOf(request: RunRequest): number {
-    const { options } = request;
+  private workOf(request: ForecastRun): number {
     const isReal = paceOf(request) === 'real';
     // A varied run is not drawn before its turn.
     if (isVariedRun(request)) return isReal ? VARIED.realMs : 1;
+    const { options } = request;
     if (isReal) return expectedMs(options, this.record.calibration);
     return options.nodes * (options.rate + IDLE_OPERATIONS) * options.timeLimitMs;
   }
 }
 
-function paceOf({ options }: RunRequest): keyof typeof SPREAD {
+function paceOf({ options }: ForecastRun): keyof typeof SPREAD {
   return traitsByName(options.backend).virtualTime ? 'virtual' : 'real';
 }
 
 /** Runs of one kind say how long each other take. A short varied run says little about a long one. */
-function kindOf(request: RunRequest): string {
+function kindOf(request: ForecastRun): string {
   return `${request.options.backend} ${isVariedRun(request)} ${request.alone === true}`;
 }

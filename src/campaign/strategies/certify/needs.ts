@@ -11,7 +11,7 @@ import type {
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { ALL_STANDARD_SCENARIOS } from '../../../scenarios/standard.js';
 import { isOfShard } from '../../loop/campaign.js';
-import type { MissingEvidence } from '../../planner/sources/missing-evidence.js';
+import { type MissingEvidence, unfiredScenarioNote } from '../../planner/sources/missing-evidence.js';
 import { workloadNameOf } from './campaign-step.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
 
@@ -53,12 +53,7 @@ export function hasNewViolation({ runs, bugs }: Pick<CampaignRecord, 'runs' | 'b
   return runs.some(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
 }
 
-/** The entry of `leftOut` for a standard scenario whose episode was played, but injected none of its faults. */
-export function unfiredScenarioNote(scenario: string): string {
-  return `${scenario} (its episode found no moment for the fault)`;
-}
-
-/** The standard scenarios that have such an entry. */
+/** The standard scenarios whose episodes injected none of their faults. */
 export function unfiredScenarios({ leftOut }: Pick<CampaignRecord, 'leftOut'>): string[] {
   return SCENARIO_NAMES.filter((name) => leftOut.includes(unfiredScenarioNote(name)));
 }

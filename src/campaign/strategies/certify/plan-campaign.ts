@@ -34,21 +34,27 @@ import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { unplayableScenarios } from '../../drawing/one-scenario.js';
 import { isBuiltInScenario } from '../../drawing/scenario-table.js';
+import type { RequiredRun } from '../../planner/requirement.js';
 import type { RunRequest } from '../../runs/run-request.js';
-import { type CampaignStep, stepFor, withOfferedOptions } from './campaign-step.js';
+import { stepFor, withOfferedOptions } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import { drawerFor } from './drawn-runs.js';
 import type { CertifyOptions } from './options.js';
 import { backendForVariedRuns, REQUIRED_EVIDENCE, variedRunCountOf } from './profiles.js';
-import { planRandomizedRuns, type RandomizedPlan } from './randomized-runs.js';
+import { planRandomizedRuns, type RandomizedPlan, type RandomizedRun } from './randomized-runs.js';
 import { matrixOf, offeredWorkloads, type RunMatrix } from './run-matrix.js';
 import { serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
 import { isTrimmed, trimPlannedRuns, withRateCap } from './trim-quick.js';
 
+/** A run that the plan lists by its title. */
+export type ListedRun = RequiredRun | RandomizedRun;
+
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
-export function isVariedRun({ keeps }: RunRequest): boolean {
-  return keeps === 'failed';
+export function isVariedRun<Run extends Pick<RunRequest, 'keeps'>>(
+  run: Run,
+): run is Run & { readonly keeps: 'failed' } {
+  return run.keeps === 'failed';
 }
 
 /** Operations a second in the few long runs of a server in the simulator, where each operation is costly. */
@@ -63,9 +69,13 @@ export interface PlannedCampaign {
   /** The plugins that the steps use. */
   readonly catalogue: Catalogue;
   readonly usersPlugins: readonly UsersPlugin[];
-  readonly steps: readonly CampaignStep[];
+  /** The runs whose workloads and faults are fixed. */
+  readonly steps: readonly RequiredRun[];
+  /** Those and the randomized runs, in the order in which shards divide them. */
+  readonly runs: readonly ListedRun[];
   readonly faults: CampaignPlan['faults'];
-  readonly drawers: RandomizedPlan['drawers'];
+  /** Draws the episodes or the randomized runs. Undefined if there are neither. */
+  readonly drawer: RandomizedPlan['drawer'];
   readonly needs: CampaignPlan['needs'];
   /** What is not tested, each with the reason. */
   readonly leftOut: readonly string[];
@@ -97,7 +107,7 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const chosen = given.onlyWorkload && findWorkload(system, given.onlyWorkload.name, catalogue);
   const trimmed = isTrimmed(options, { system, catalogue });
   const nodes = options.nodes ?? system.defaultNodes;
-  const steps: CampaignStep[] = [];
+  const steps: RequiredRun[] = [];
   const faults: CampaignPlan['faults'] = [];
   const impossible: string[] = [];
   let needs: CampaignPlan['needs'];
@@ -139,8 +149,9 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     leftOut.unshift(...faultsOffByDefault(able, wanted));
     impossible.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
-  const randomized: RandomizedPlan = needs
-    ? { steps: [], leftOut: await unplayableScenarios(drawerFor(options, needs.backend, catalogue, true)) }
+  const ofEpisodes = needs && drawerFor(options, needs.backend, catalogue, true);
+  const randomized: RandomizedPlan = ofEpisodes
+    ? { runs: [], leftOut: await unplayableScenarios(ofEpisodes), drawer: ofEpisodes }
     : await planRandomizedRuns(options, catalogue);
   leftOut.push(...randomized.leftOut, ...impossible);
   leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
@@ -159,10 +170,10 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system, usualRuns);
   const words = wordsOf(system, systemOptions);
-  const placeOf = (step: CampaignStep) => options.backends.indexOf(step.options.backend);
-  const ordered = [...steps, ...randomized.steps].sort((one, other) => placeOf(one) - placeOf(other));
-  const { drawers } = randomized;
-  return { options, command, words, catalogue, usersPlugins, steps: ordered, faults, drawers, needs, leftOut };
+  const placeOf = (run: ListedRun) => options.backends.indexOf(run.options.backend);
+  const runs = [...steps, ...randomized.runs].sort((one, other) => placeOf(one) - placeOf(other));
+  const { drawer } = randomized;
+  return { options, command, words, catalogue, usersPlugins, steps, runs, faults, drawer, needs, leftOut };
 }
 
 /** The user's scenarios that the certification sets out to play. */
@@ -194,7 +205,7 @@ function needsOf(
 }
 
 /** Filters `kinds` to those that some step may inject. Evidence is required only for these. */
-function kindsIn(steps: readonly CampaignStep[], kinds: readonly FaultKind[], { nemeses }: Catalogue): FaultKind[] {
+function kindsIn(steps: readonly RequiredRun[], kinds: readonly FaultKind[], { nemeses }: Catalogue): FaultKind[] {
   const planned = steps
     .flatMap(({ options }) => options.nemeses)
     .flatMap(({ name, options }) => {

@@ -1,30 +1,36 @@
-import { LEFT_OUT_SCENARIO, type Scenario } from '../../../core/contracts/scenario.js';
+import { LEFT_OUT_SCENARIO } from '../../../core/contracts/scenario.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import { hash32 } from '../../../core/kernel/hash.js';
-import type { CampaignRecord, VariedRun } from '../../../results/store/campaign-record.js';
+import type { VariedRun } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, withPlugins } from '../../../run/catalogue/catalogue.js';
 import { workloadsFor } from '../../../run/plan/plan-run.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { drawWhole, leftOutScenario, unplayableScenarios } from '../../drawing/one-scenario.js';
 import { usersScenariosOf } from '../../drawing/users-plugins.js';
-import { type PreviewRun, proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
-import { clusterOf } from '../../planner/clusters/index.js';
-import { Planner } from '../../planner/planner.js';
-import type { HuntContext } from '../../planner/source.js';
-import { certifiedScenarios } from '../../planner/sources/certified-scenarios.js';
+import type { WorkUnit } from '../../loop/strategy.js';
+import type { Requirement } from '../../planner/requirement.js';
+import type { Turn } from '../../planner/source.js';
 import type { RunRequest } from '../../runs/run-request.js';
-import type { CampaignStep, Drawn } from './campaign-step.js';
 import { asChosen, drawerFor, suitsDrawnRuns } from './drawn-runs.js';
 import type { CertifyOptions } from './options.js';
 import { backendForVariedRuns } from './profiles.js';
 
-/** The short runs that a profile needs where runs have no episodes. */
+/** A short run that the planner draws when its turn comes. It is stored only if it fails. */
+export interface RandomizedRun {
+  readonly title: string;
+  /** All that is known of it until then. */
+  readonly options: Pick<RunOptions, 'backend' | 'seed'>;
+  readonly keeps: 'failed';
+  readonly wanted: Turn | Requirement;
+}
+
+/** What a profile needs drawn. */
 export interface RandomizedPlan {
-  readonly steps: readonly CampaignStep[];
+  readonly runs: readonly RandomizedRun[];
   readonly leftOut: readonly string[];
-  /** Only if there are steps. `ofUser` also has the user's plugins. */
-  readonly drawers?: Readonly<Record<'builtIn' | 'ofUser', RunDrawer>>;
+  /** Undefined if nothing is drawn. */
+  readonly drawer?: RunDrawer;
 }
 
 /**
@@ -33,7 +39,7 @@ export interface RandomizedPlan {
  * @throws AssayError `plugin` if one of the user's scenarios is wrong
  */
 export async function planRandomizedRuns(options: CertifyOptions, all: Catalogue): Promise<RandomizedPlan> {
-  const { backends, onlyWorkload: workload, variedRuns = 0, seed } = options;
+  const { backends, onlyWorkload: workload, variedRuns = 0 } = options;
   const backend = backendForVariedRuns(backends);
   const ofUser = drawerFor(options, backend ?? (backends[0] as string), all);
   const leftOut = await unplayableScenarios(ofUser);
@@ -45,83 +51,44 @@ export async function planRandomizedRuns(options: CertifyOptions, all: Catalogue
   const isWanted = backend !== undefined && variedRuns > 0;
   if (isWanted && !hasWorkload) leftOut.unshift("randomized runs (they need one of Assay's own workloads)");
   const isPossible = isWanted && hasWorkload;
-  const steps: CampaignStep[] = [];
-  const add = (title: string, drawn: CampaignStep['drawn']) => {
-    const standIn = ofUser.target.plain(seedOf(title, seed));
-    steps.push({ title, options: standIn, drawn, repetition: 1, keeps: 'failed', endsEarly: true });
-  };
+  const runs: RandomizedRun[] = [];
+  const add = (title: string, seed: number, wanted: RandomizedRun['wanted']) =>
+    runs.push({ title, options: { backend: ofUser.target.backend, seed }, keeps: 'failed', wanted });
   for (const scenario of usersScenariosOf(ofUser)) {
     const title = `${LEFT_OUT_SCENARIO}${scenario.name}`;
-    const run = isPossible && (await drawWhole(scenario, ofUser, seedOf(title, seed)));
-    if (run) add(title, { scenario, unmeasured: run });
+    const seed = seedOf(title, options);
+    const unmeasured = isPossible && (await drawWhole(scenario, ofUser, seed));
+    if (unmeasured) add(title, seed, { kind: 'scenario', scenario, drawer: ofUser, seed, unmeasured });
     else if (await ofUser.canPlay(scenario))
       leftOut.push(leftOutScenario(scenario, 'no randomized run of this certification can play it'));
   }
-  if (!isPossible) return { steps, leftOut };
-  for (let number = 1; number <= variedRuns; number++) add(`varied run ${number} (${backend})`, { number });
+  if (!isPossible) return { runs, leftOut };
+  for (let number = 1; number <= variedRuns; number++) {
+    const title = `varied run ${number} (${backend})`;
+    const seed = seedOf(title, options);
+    add(title, seed, { number, seed });
+  }
   if (!suitsDrawnRuns(ofUser.target)) {
     leftOut.unshift(
       `other options and cluster sizes of ${options.system} (if it supports all of them, add \`varies: true\` to its adapter)`,
     );
   }
-  return { steps, leftOut, drawers: { builtIn: drawerFor(options, backend, catalogue), ofUser } };
+  return { runs, leftOut, drawer: drawerFor(options, backend, catalogue) };
 }
 
-function seedOf(title: string, campaignSeed: number): number {
-  return hash32(title, campaignSeed % 0x1_0000_0000);
+function seedOf(title: string, { seed }: CertifyOptions): number {
+  return hash32(title, seed % 0x1_0000_0000);
 }
 
-/** Takes the randomized runs from the planner. */
-export class RandomizedRuns {
-  private constructor(
-    private readonly planner: Planner,
-    private readonly drawer: RunDrawer,
-    private readonly ofUser: RunDrawer,
-  ) {}
-
-  /** Measures the nodes first, if they are guests. */
-  static async begin(hunt: HuntContext, ofUser: RunDrawer, record: CampaignRecord): Promise<RandomizedRuns> {
-    const cluster = await clusterOf(hunt);
-    // No run learns from another's result. So shards and resumed campaigns make the same runs, and store no search.
-    const overlap = { ...cluster.overlap, ahead: Number.MAX_SAFE_INTEGER };
-    // Each run must be whole and random. So none is shortened for the budget, none measures child processes in each shard,
-    // and none avoids the faults of known failures.
-    const pace = hunt.drawer.kind === 'processes' ? undefined : cluster.pace;
-    const planner = new Planner(
-      hunt,
-      { ...cluster, overlap, pace, fitted: undefined },
-      { ...record, known: undefined },
-      [await certifiedScenarios(hunt)],
-    );
-    return new RandomizedRuns(planner, hunt.drawer, ofUser);
-  }
-
-  /** The turn for this step. Undefined if the planner has given up. */
-  async *turnFor(step: CampaignStep, drawn: Drawn, peek: PreviewRun): AsyncGenerator<'wait', WorkUnit | undefined> {
-    const { title, options } = step;
-    if ('scenario' in drawn) return { propose: proposeOneRun(() => this.ofScenario(step, drawn)), learn() {} };
-    const turn = yield* this.planner.turn({ number: drawn.number, seed: options.seed }, peek);
-    if (!turn) return undefined;
-    const request = async (): Promise<RunRequest> => {
-      const { observes: _, ...run } = (await turn.propose()) as RunRequest;
-      // A measuring run that has failed must be made as it was.
-      const chosen = !run.measures && asChosen(run.options, this.drawer);
-      // Without an observer, the summary has the record, and so the coverage.
-      return { ...run, ...chosen, title };
-    };
-    return { propose: proposeOneRun(request), learn: turn.learn };
-  }
-
-  private async ofScenario(
-    { title, options }: CampaignStep,
-    drawn: Extract<Drawn, { scenario: Scenario }>,
-  ): Promise<RunRequest> {
-    const { ofUser } = this;
-    const { timing } = this.drawer.target;
-    if (timing) ofUser.target.adapt(timing);
-    const run = (await drawWhole(drawn.scenario, ofUser, options.seed)) ?? drawn.unmeasured;
-    return { title, keeps: 'failed', endsEarly: true, ...asChosen(run, ofUser) };
-  }
+/** The planner's turn as this randomized run: with its title, and all that the user chose. */
+export function asRandomized(turn: WorkUnit, { title }: RandomizedRun, drawer: RunDrawer): WorkUnit {
+  const propose = async (): Promise<RunRequest> => {
+    // Without an observer, the summary has the record, and so the coverage.
+    const { observes: _, ...run } = (await turn.propose()) as RunRequest;
+    // A measuring run that has failed must be made as it was.
+    return { ...run, ...(!run.measures && asChosen(run.options, drawer)), title };
+  };
+  return { ...turn, propose };
 }
 
 /** Describes what the varied runs without a violation covered. Only runs with enough evidence count toward that. */

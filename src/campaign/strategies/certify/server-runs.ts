@@ -19,9 +19,10 @@ import {
   type ScriptedCluster,
   TWO_SCRIPTS,
 } from '../../../scenarios/scripted-scenarios.js';
-import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
+import { serverLimitsOf } from '../../calibration/server-limits.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
 import { formatMs } from '../../drawing/option-space.js';
+import { inLongRounds } from '../../planner/sources/required-runs.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
 type Scripted = typeof FAULT_PAIRS;
@@ -144,11 +145,11 @@ function runsOfWorkload(
       isSimulated || restartsTooSlowly(profile, calibration) ? PILED_FAULTS : FAULT_PAIRS,
     ),
     ...combinations
-      .map((combination) => combination.map(({ nemesis }) => nemesis.name))
-      .map((names) => ({
+      .map((combination) => combination.map(({ nemesis: { name } }) => ({ name, options: {} })))
+      .map((nemeses) => ({
         ...common,
-        label: names.join(' + '),
-        faults: (calibration: Calibration) => atRandom(names, serverLimitsOf(calibration).tempo, effort.timeLimitMs),
+        label: nemeses.map(({ name }) => name).join(' + '),
+        faults: (calibration: Calibration) => inLongRounds(nemeses, calibration, effort.timeLimitMs),
       })),
   ];
 }
@@ -178,22 +179,5 @@ function drawSteps(steps: Steps, tempo: number, random: Random, calmMs = 0): Fau
       options: { ...options, ...(index === 0 && calmMs > 0 && { interval: formatMs(calmMs) }) },
     })),
     timeLimitMs: Math.max(LEAST_MS, 1000 * Math.floor(sumMs / 1000)),
-  };
-}
-
-/** Nemesis options for rounds in which a fault lasts four election times, followed by an equally long gap. */
-export function longRounds(tempo: number): { duration: string; interval: string } {
-  return { duration: formatMs(4 * BASELINE_MS * tempo), interval: formatMs(4 * BASELINE_MS * tempo) };
-}
-
-/** A time limit that fits three of the {@link longRounds}, and is at least `leastMs`. */
-export function timeForRounds(tempo: number, leastMs: number): number {
-  return Math.max(leastMs, 1000 * Math.ceil((24 * BASELINE_MS * tempo) / 1000));
-}
-
-function atRandom(names: readonly string[], tempo: number, leastMs: number): Faults {
-  return {
-    nemeses: names.map((name) => ({ name, options: longRounds(tempo) })),
-    timeLimitMs: timeForRounds(tempo, leastMs),
   };
 }

@@ -12,9 +12,10 @@ import { type UserOverrides, withSufficientTimeLimit } from '../../calibration/c
 import { serverLimitsOf } from '../../calibration/server-limits.js';
 import { steadyFaults } from '../../drawing/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
-import { type CampaignStep, stepFor } from './campaign-step.js';
+import type { RequiredRun } from '../../planner/requirement.js';
+import { stepFor } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
-import { offeredWorkloads } from './run-matrix.js';
+import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
 import { FAULT_PAIRS_LABEL, faultPairNemeses, type ServerRun, serverRunsOf } from './server-runs.js';
 
 /** The system on one backend. */
@@ -28,38 +29,30 @@ export interface SystemOnBackend {
 }
 
 /** The runs of a certification on a backend of servers. */
-export function serverSteps(options: CertifyOptions, backend: string, place: SystemOnBackend): CampaignStep[] {
+export function serverSteps(options: CertifyOptions, backend: string, place: SystemOnBackend): RequiredRun[] {
   const { system, catalogue } = place;
   const isSimulated = sharesWithSimulator(options, place);
   const workloads = offeredWorkloads(system, catalogue, place.chosen).filter(
     (workload, index) => !isSimulated || index === 0 || originOf(workload) === 'folder',
   );
   const nodes = options.nodes ?? system.defaultNodes;
-  const chosen = userOverridesIn(options, catalogue);
-  return serverRunsOf(options.profile, { ...place, nodes, workloads, isSimulated }).map((run) => {
-    const step = stepFor(options, system, backend, { ...run, nemeses: [], timeLimitMs: 0 }, run.label);
-    const optionsFor = (calibration: Calibration) => pacedRun(run, step.options, calibration, { chosen, catalogue });
-    return { ...step, options: optionsFor({}), alone: run.isAtHighestRate, paced: { label: run.label, optionsFor } };
-  });
+  return serverRunsOf(options.profile, { ...place, nodes, workloads, isSimulated }).map((run) => ({
+    ...pacedStep(options, backend, place, run),
+    alone: run.isAtHighestRate,
+  }));
 }
 
 /**
  * Plans the run that combines every fault with every other, if the simulator takes it over from the servers (see {@link
  * sharesWithSimulator}). Empty for any other backend.
  */
-export function simulatedSteps(options: CertifyOptions, backend: string, place: SystemOnBackend): CampaignStep[] {
+export function simulatedSteps(options: CertifyOptions, backend: string, place: SystemOnBackend): RequiredRun[] {
   const { system, abilities, catalogue } = place;
   const [workload] = offeredWorkloads(system, catalogue, place.chosen);
   if (!workload || !traitsOf(backend, catalogue).virtualTime || !sharesWithSimulator(options, place)) return [];
   const faults = faultPairNemeses(abilities, catalogue, new Random(options.seed).fork('meetings'));
-  const step = stepFor(
-    options,
-    system,
-    backend,
-    { workload: workload.name, ...faults, repetition: 0 },
-    FAULT_PAIRS_LABEL,
-  );
-  return faults.nemeses.length > 0 ? [{ ...step, options: withSufficientTimeLimit(step.options, catalogue) }] : [];
+  const run = { workload: workload.name, label: FAULT_PAIRS_LABEL, repetition: 0, ...faults };
+  return faults.nemeses.length > 0 ? [simulatedStep(options, backend, place, run)] : [];
 }
 
 /** How many of the lasting faults get a run where runs are costly. Elsewhere all do. */
@@ -73,7 +66,7 @@ export function steadyServiceSteps(
   options: CertifyOptions,
   backend: string,
   place: SystemOnBackend & { readonly systemOptions: Record<string, unknown> },
-): CampaignStep[] {
+): RequiredRun[] {
   const { system, catalogue } = place;
   const traits = traitsOf(backend, catalogue);
   const isReal = !traits.virtualTime;
@@ -84,17 +77,12 @@ export function steadyServiceSteps(
   const faults = steadyFaults({ ...place, kinds, isReal, nodes: options.nodes ?? system.defaultNodes });
   const isCostly = areGuests(system, traits) && options.profile === 'quick';
   const most = isReal ? STEADY_RUNS.real : isCostly ? STEADY_RUNS.quickGuests : faults.length;
-  return faults.slice(0, most).map(({ label, run: faultsFor }): CampaignStep => {
+  return faults.slice(0, most).map(({ label, run: faultsFor }): RequiredRun => {
     const run = { workload: workload.name, label, repetition: 0, isAtHighestRate: false, hasNoSuccessor: false };
-    const step = stepFor(options, system, backend, { ...run, ...faultsFor(options.operationTimeoutMs) }, label);
-    if (!isReal) return { ...step, options: withSufficientTimeLimit(step.options, catalogue) };
-    const chosen = userOverridesIn(options, catalogue);
-    const paced = {
-      ...run,
-      faults: (each: Calibration) => faultsFor(chosen.operationTimeoutMs ?? serverLimitsOf(each).operationTimeoutMs),
-    };
-    const optionsFor = (calibration: Calibration) => pacedRun(paced, step.options, calibration, { chosen, catalogue });
-    return { ...step, options: optionsFor({}), alone: true, paced: { label, optionsFor } };
+    if (!isReal) return simulatedStep(options, backend, place, { ...run, ...faultsFor(options.operationTimeoutMs) });
+    const { operationTimeoutMs } = userOverridesIn(options, catalogue);
+    const faults = (each: Calibration) => faultsFor(operationTimeoutMs ?? serverLimitsOf(each).operationTimeoutMs);
+    return { ...pacedStep(options, backend, place, { ...run, faults }), alone: true };
   });
 }
 
@@ -132,23 +120,39 @@ export function userOverridesIn(options: CertifyOptions, catalogue: Catalogue): 
   };
 }
 
-/** The run's options for a server with this calibration. */
-function pacedRun(
+function simulatedStep(
+  options: CertifyOptions,
+  backend: string,
+  { system, catalogue }: SystemOnBackend,
+  run: PlannedRun & { readonly label: string },
+): RequiredRun {
+  const step = stepFor(options, system, backend, run, run.label);
+  return { ...step, options: withSufficientTimeLimit(step.options, catalogue) };
+}
+
+/** A run on servers, whose faults, limits and rate follow from their calibration. */
+function pacedStep(
+  given: CertifyOptions,
+  backend: string,
+  { system, catalogue }: SystemOnBackend,
   run: ServerRun,
-  base: RunOptions,
-  calibration: Calibration,
-  { chosen, catalogue }: { readonly chosen: UserOverrides; readonly catalogue: Catalogue },
-): RunOptions {
-  const pace = serverLimitsOf(calibration);
-  const options: RunOptions = {
-    ...base,
-    workloadOptions: { ...run.workloadOptions, ...base.workloadOptions },
-    ...run.faults(calibration, new Random(base.seed).fork('sequences')),
-    rate: chosen.rate ?? (run.isAtHighestRate ? pace.highestRate : Math.min(base.rate, pace.rate)),
-    operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,
-    recoveryMs: chosen.recoveryMs ?? pace.recoveryMs,
-    startTimeoutMs: chosen.startTimeoutMs ?? pace.startTimeoutMs,
-    nodeClients: chosen.nodeClients ?? pace.nodeClients,
+): RequiredRun {
+  const step = stepFor(given, system, backend, { ...run, nemeses: [], timeLimitMs: 0 }, run.label);
+  const base = step.options;
+  const chosen = userOverridesIn(given, catalogue);
+  const optionsFor = (calibration: Calibration): RunOptions => {
+    const pace = serverLimitsOf(calibration);
+    const options: RunOptions = {
+      ...base,
+      workloadOptions: { ...run.workloadOptions, ...base.workloadOptions },
+      ...run.faults(calibration, new Random(base.seed).fork('sequences')),
+      rate: chosen.rate ?? (run.isAtHighestRate ? pace.highestRate : Math.min(base.rate, pace.rate)),
+      operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,
+      recoveryMs: chosen.recoveryMs ?? pace.recoveryMs,
+      startTimeoutMs: chosen.startTimeoutMs ?? pace.startTimeoutMs,
+      nodeClients: chosen.nodeClients ?? pace.nodeClients,
+    };
+    return withSufficientTimeLimit(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
   };
-  return withSufficientTimeLimit(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
+  return { ...step, options: optionsFor({}), paced: { label: run.label, optionsFor } };
 }

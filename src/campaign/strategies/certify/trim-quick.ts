@@ -1,7 +1,7 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
 import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { type Catalogue, originOf, pluginNamesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
-import type { CampaignStep } from './campaign-step.js';
+import type { RequiredRun } from '../../planner/requirement.js';
 import type { CertifyOptions } from './options.js';
 import { type SystemOnBackend, sharesWithSimulator } from './server-steps.js';
 
@@ -25,14 +25,14 @@ export function isTrimmed(
 
 /** Trims the planned runs on one backend. A run with a user's plugin stays as it is, because no varied run has one. */
 export function trimPlannedRuns(
-  steps: readonly CampaignStep[],
+  steps: readonly RequiredRun[],
   options: CertifyOptions,
   place: SystemOnBackend,
-): { readonly steps: CampaignStep[]; readonly leftOut: string[] } {
+): { readonly steps: RequiredRun[]; readonly leftOut: string[] } {
   const { catalogue } = place;
   const main = steps[0]?.options.workload;
   const leftOut = new Set<string>();
-  const trimmed = steps.flatMap((step): CampaignStep[] => {
+  const trimmed = steps.flatMap((step): RequiredRun[] => {
     const { backend, workload } = step.options;
     if (!isBuiltIn(step, catalogue)) return [step];
     if (!traitsOf(backend, catalogue).virtualTime) {
@@ -50,12 +50,12 @@ export function trimPlannedRuns(
 }
 
 /** The step with at most this rate, unless the user chose one. */
-export function withRateCap(rate: number, step: CampaignStep, { drawnLoad }: CertifyOptions): CampaignStep {
+export function withRateCap(rate: number, step: RequiredRun, { drawnLoad }: CertifyOptions): RequiredRun {
   if (!drawnLoad?.includes('rate')) return step;
   return { ...step, options: { ...step.options, rate: Math.min(step.options.rate, rate) } };
 }
 
-function isBuiltIn({ options }: CampaignStep, { workloads, nemeses }: Catalogue): boolean {
+function isBuiltIn({ options }: RequiredRun, { workloads, nemeses }: Catalogue): boolean {
   const names = pluginNamesOf(options);
   const plugins = [
     ...names.workloads.map((name) => workloads.get(name)),

@@ -1,0 +1,93 @@
+import { join } from 'node:path';
+import { LEFT_OUT_SCENARIO } from '../../../core/contracts/scenario.js';
+import { hash32 } from '../../../core/kernel/hash.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import { RunFolder } from '../../../results/store/results.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
+import { type Catalogue, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { optionsToRepeat } from '../../../run/record/relocated.js';
+import { pluginArgument } from '../../../run/record/replay-command.js';
+import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
+import { drawWhole } from '../../drawing/one-scenario.js';
+import { formatMs } from '../../drawing/option-space.js';
+import { atPace, type RequiredRun } from '../requirement.js';
+import type { Search } from '../search.js';
+import type { Source } from '../source.js';
+import { nemesisFor } from './missing-evidence.js';
+
+/** The maximum number of times that a run is repeated, and of runs that are added for one kind of fault. */
+export const MOST_AGAIN = 2;
+
+/** The minimum duration of an added run on servers. */
+const ADDED_RUN_MS = 30_000;
+
+/** Proposes the runs that a certification requires. The cluster's `pace` proposes the one that measures it. */
+export function requiredRuns({ drawer: { target }, record, environment }: Search): Source {
+  return {
+    async meet(required) {
+      switch (required.kind) {
+        case 'pace':
+          return undefined;
+        case 'run': {
+          const { repetition: _, paced: __, ...run } = atPace(required.run, record.calibration);
+          const { after } = required;
+          return after ? { ...run, alone: true, options: { ...run.options, seed: hash32('again', after.seed) } } : run;
+        }
+        case 'stored-run': {
+          const { runId, title, judgesService } = required.run;
+          const options = optionsToRepeat(await new RunFolder(join(environment.store.path, runId)).readRecord());
+          return { title, options, judgesService, keeps: 'always', endsEarly: true };
+        }
+        case 'scenario': {
+          const { scenario, drawer, seed, unmeasured } = required;
+          if (target.timing) drawer.target.adapt(target.timing);
+          const options = (await drawWhole(scenario, drawer, seed)) ?? unmeasured;
+          return { title: `${LEFT_OUT_SCENARIO}${scenario.name}`, options, keeps: 'failed', endsEarly: true };
+        }
+      }
+    },
+  };
+}
+
+/**
+ * The runs that may be added in real time for an undertested kind of fault. They have a single nemesis, which one of
+ * the `required` runs has too.
+ */
+export function addedRuns(
+  { kind, backend }: { readonly kind: FaultKind; readonly backend: string },
+  required: readonly RequiredRun[],
+  catalogue: Catalogue,
+  calibration: Calibration = {},
+): RequiredRun[] {
+  if (traitsOf(backend, catalogue).virtualTime) return [];
+  const own = required.filter(({ options }) => options.backend === backend);
+  const planned = own.map((run) => atPace(run, calibration).options);
+  const names = planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name));
+  const best = nemesisFor(kind, names, catalogue);
+  const [like] = planned.toSorted((left, right) => left.rate - right.rate);
+  if (best === undefined || like === undefined) return [];
+  const faults = own.some(({ paced }) => paced) ? inLongRounds([best], calibration, ADDED_RUN_MS) : { nemeses: [best] };
+  return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
+    const title = `${like.workload} × ${pluginArgument(best.name, best.options)} (${backend}, added run ${repetition + 1})`;
+    const options: RunOptions = { ...like, ...faults, seed: hash32(title, like.seed) };
+    return { title, repetition, options, keeps: 'always', alone: true };
+  });
+}
+
+/**
+ * Rounds in which a fault lasts four election times, followed by an equally long gap. The time limit fits three of
+ * them, and is at least `leastMs`.
+ */
+export function inLongRounds(
+  nemeses: RunOptions['nemeses'],
+  calibration: Calibration,
+  leastMs: number,
+): Pick<RunOptions, 'nemeses' | 'timeLimitMs'> {
+  const { tempo } = serverLimitsOf(calibration);
+  const time = formatMs(4 * BASELINE_MS * tempo);
+  return {
+    nemeses: nemeses.map(({ name, options }) => ({ name, options: { ...options, duration: time, interval: time } })),
+    timeLimitMs: Math.max(leastMs, 1000 * Math.ceil((24 * BASELINE_MS * tempo) / 1000)),
+  };
+}

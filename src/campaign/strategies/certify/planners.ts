@@ -1,0 +1,75 @@
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import type { HuntedCluster } from '../../planner/clusters/cluster.js';
+import { clusterOf } from '../../planner/clusters/index.js';
+import { realServerCluster } from '../../planner/clusters/real-servers.js';
+import { Planner } from '../../planner/planner.js';
+import { unplayedScenarios } from '../../planner/played-scenarios.js';
+import { REAL_TIME_OVERLAP } from '../../planner/run-overlap.js';
+import type { HuntContext } from '../../planner/source.js';
+import { certifiedScenarios } from '../../planner/sources/certified-scenarios.js';
+import { drawerFor } from './drawn-runs.js';
+import type { PlannedCampaign } from './plan-campaign.js';
+import { userOverridesIn } from './server-steps.js';
+
+/** The planner of each backend. It is set up for its first run, because that may load or measure a program. */
+export class Planners {
+  private readonly byBackend = new Map<string, Planner>();
+
+  /** @param drawsRuns whether any randomized run is still to be made */
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly planned: PlannedCampaign,
+    private readonly environment: HuntContext['environment'],
+    private readonly drawsRuns: boolean,
+  ) {}
+
+  async of(backend: string): Promise<Planner> {
+    const planner = this.byBackend.get(backend) ?? (await this.setUp(backend));
+    this.byBackend.set(backend, planner);
+    return planner;
+  }
+
+  private setUp(backend: string): Planner | Promise<Planner> {
+    const { drawer, needs, options, catalogue } = this.planned;
+    if (drawer?.target.backend === backend && needs) return this.withEpisodes(drawer);
+    if (drawer?.target.backend === backend && this.drawsRuns) return this.withRandomizedRuns(drawer);
+    const hunt = this.searchWith(drawerFor(options, backend, catalogue));
+    // Nothing is drawn here. Of the required runs, only those on real servers depend on the cluster's pace.
+    const cluster: HuntedCluster =
+      hunt.drawer.kind === 'realServers'
+        ? realServerCluster(hunt, userOverridesIn(options, catalogue))
+        : { overlap: REAL_TIME_OVERLAP };
+    return new Planner(hunt, cluster, this.record);
+  }
+
+  private async withEpisodes(drawer: RunDrawer): Promise<Planner> {
+    const { record } = this;
+    const hunt = this.searchWith(drawer, this.planned.options.calibration, record.shard?.of);
+    record.classics ??= unplayedScenarios((await (await drawer.possible()).treason()) === 'twins');
+    hunt.state.classics = record.classics;
+    return new Planner(hunt, await clusterOf(hunt), record);
+  }
+
+  private async withRandomizedRuns(drawer: RunDrawer): Promise<Planner> {
+    const hunt = this.searchWith(drawer);
+    const cluster = await clusterOf(hunt);
+    // No run learns from another's result. So shards and resumed campaigns make the same runs, and store no search.
+    const overlap = { ...cluster.overlap, ahead: Number.MAX_SAFE_INTEGER };
+    // Each run must be whole and random. So none is shortened for the budget, none measures child processes in each shard,
+    // and none avoids the faults of known failures.
+    const pace = drawer.kind === 'processes' ? undefined : cluster.pace;
+    return new Planner(hunt, { ...cluster, overlap, pace, fitted: undefined }, this.record, {
+      first: [await certifiedScenarios(hunt)],
+      avoidsKnown: false,
+    });
+  }
+
+  /** The search starts afresh in each command, because only the evidence is stored. */
+  private searchWith(drawer: RunDrawer, calibration?: HuntContext['options']['calibration'], shards = 1): HuntContext {
+    const { givenOptions, catalogue } = drawer.target;
+    const options = { ...givenOptions, seed: this.record.seed, calibration };
+    const state = { lastRun: 0, reached: [], leads: [] };
+    return { options, environment: { ...this.environment, catalogue }, drawer, state, shards };
+  }
+}

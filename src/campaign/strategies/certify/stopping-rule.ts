@@ -1,0 +1,178 @@
+import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
+import { isUncountedSample, unknownReasonOfListed } from '../../../results/verdict/tally.js';
+import { mayRepeat } from '../../../results/verdict/unknowns.js';
+import { traitsOf } from '../../../run/catalogue/catalogue.js';
+import { calibrationTitle } from '../../calibration/calibrate.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
+import type { PreviewRun } from '../../loop/strategy.js';
+import type { Requirement } from '../../planner/requirement.js';
+import { addedRuns, MOST_AGAIN } from '../../planner/sources/required-runs.js';
+import type { CampaignEnvironment } from '../../runs/environment.js';
+import { isRepeatedByResume } from '../../runs/run-summary.js';
+import type { EpisodeProgress } from './episode-progress.js';
+import type { Gap } from './gap.js';
+import { hasNewViolation } from './needs.js';
+import { undertestedFaultKinds } from './operations-under-faults.js';
+import { isVariedRun, type ListedRun, type PlannedCampaign } from './plan-campaign.js';
+import type { Planners } from './planners.js';
+import { asRandomized } from './randomized-runs.js';
+import { BackgroundLane, inOrder } from './run-order.js';
+
+/** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
+const SPARE_TRIES = 2;
+
+/** Says what a certification still lacks, one run at a time. The certification ends when nothing is left. */
+export class StoppingRule {
+  private hasAskedForPace = false;
+
+  /**
+   * @param own the runs of the plan that belong to this shard
+   * @param episodes only if the profile needs episodes
+   */
+  constructor(
+    private readonly record: CampaignRecord,
+    private readonly planned: PlannedCampaign,
+    private readonly own: readonly ListedRun[],
+    private readonly episodes: EpisodeProgress | undefined,
+    private readonly environment: CampaignEnvironment,
+  ) {}
+
+  /** Each gap is judged by the runs that have ended by then. After `wait`, all have. */
+  async *gaps(planners: Planners, peek: PreviewRun): AsyncGenerator<Gap | 'wait'> {
+    if (this.episodes) yield* this.missingEpisodes(this.episodes, planners, peek);
+    yield* this.missingRuns();
+    yield 'wait';
+    yield* this.thinEvidence(!this.record.budget?.leftOut.length);
+  }
+
+  /** Whether a stored campaign lacks nothing that more runs could give. */
+  isMet(): boolean {
+    const { record, episodes } = this;
+    const made = finishedRunTitles(record);
+    if (record.runs.some(isRepeatedByResume) || this.own.some(({ title }) => !made.has(title))) return false;
+    if (episodes && (!record.finished || (episodes.isAnyMissing() && !hasNewViolation(record)))) return false;
+    return this.nextForEvidence(true) === undefined;
+  }
+
+  /**
+   * Breadth comes first: the opening of a hunt, which plays each standard scenario once, and then an episode for each
+   * kind of fault and each workload that it has not had. The hunt's further runs give the remaining episodes.
+   */
+  private async *missingEpisodes(
+    episodes: EpisodeProgress,
+    planners: Planners,
+    peek: PreviewRun,
+  ): AsyncGenerator<Gap | 'wait'> {
+    const { backend, faultsOfEachKind, episodesOfEachWorkload } = episodes.needs;
+    const failed = episodes.takeUnfinished();
+    const { cluster } = await planners.of(backend);
+    for (const run of failed) yield episodes.repetition(run);
+    if (failed.length > 0) yield 'wait';
+    for (let left = cluster.opening?.steps.length ?? 0; left > 0 && !episodes.hasEnded(); left--)
+      yield episodes.drawnRun();
+    yield 'wait';
+    if (!episodes.hasEnded() && (await cluster.measure?.(peek))) yield* episodes.scriptedRuns();
+    episodes.hasBreadth = true;
+    while (!episodes.hasEnded()) {
+      if (episodes.toBegin() <= 0) yield 'wait';
+      if (episodes.toBegin() <= 0) break;
+      yield episodes.drawnRun();
+    }
+    const mostTries = SPARE_TRIES + Math.max(faultsOfEachKind, episodesOfEachWorkload);
+    for (let tries = 0; tries < mostTries && !episodes.hasEnded() && !hasNewViolation(this.record); tries++) {
+      yield* episodes.scriptedRuns();
+      yield 'wait';
+    }
+    yield 'wait';
+    await episodes.end();
+  }
+
+  /** The runs of the plan that have not been made. */
+  private *missingRuns(): Generator<Gap | 'wait'> {
+    const { record, planned } = this;
+    const made = finishedRunTitles(record);
+    const noTime = record.budget?.leftOut;
+    const open = inOrder(this.own, record.seed, noTime !== undefined).filter(({ title }) => !made.has(title));
+    const lane = new BackgroundLane(this.environment);
+    for (const [run, isInBackground] of lane.among(open)) {
+      const { backend } = run.options;
+      const leaveOut = () => noTime?.push(run.title);
+      if (isVariedRun(run)) {
+        const drawer = planned.drawer as RunDrawer;
+        yield { backend, wanted: run.wanted, track: (turn) => ({ ...asRandomized(turn, run, drawer), leaveOut }) };
+      } else if (!run.paced || (yield* this.missingPace(backend))) {
+        const track: Gap['track'] = (turn) => ({ ...(isInBackground ? lane.take(turn) : turn), leaveOut });
+        yield { backend, wanted: { kind: 'run', run }, track };
+      } else {
+        // If the server did not start for its calibration, every run would fail in the same way. Otherwise time was short.
+        if (!this.hasFailedToMeasure(backend)) leaveOut();
+        continue;
+      }
+      // With a budget, repeat an inconclusive run right away. After the last planned run, no time may be left.
+      if (noTime) yield* this.thinEvidence(false);
+    }
+  }
+
+  /** Real servers are measured before their first run, and a resumed campaign keeps its figures. Returns whether it has any. */
+  private *missingPace(backend: string): Generator<Gap | 'wait', boolean> {
+    const { record } = this;
+    const like = this.planned.steps.find(({ options }) => options.backend === backend)?.options;
+    if (like && !this.hasAskedForPace && (!record.calibration || this.hasFailedToMeasure(backend))) {
+      this.hasAskedForPace = true;
+      yield { backend, wanted: { kind: 'pace', like }, track: (turn) => ({ ...turn, leaveOut() {} }) };
+      yield 'wait';
+    }
+    return record.calibration !== undefined;
+  }
+
+  private hasFailedToMeasure(backend: string): boolean {
+    return this.record.runs.some((run) => run.title === calibrationTitle(backend) && isRepeatedByResume(run));
+  }
+
+  /** Adds runs for as long as those that were made have tested too little. */
+  private *thinEvidence(isAllMade: boolean): Generator<Gap | 'wait'> {
+    let hasTime = true;
+    const leaveOut = () => {
+      hasTime = false;
+    };
+    while (hasTime) {
+      const wanted = this.nextForEvidence(isAllMade);
+      if (wanted === undefined) return;
+      yield { backend: wanted.run.options.backend, wanted, track: (turn) => ({ ...turn, leaveOut }) };
+      yield 'wait';
+    }
+  }
+
+  /**
+   * Runs can test too little by chance: no fault lasts long enough to depose a leader, faults overlap so that no client
+   * is served, or a busy machine spoils a probe. Undefined if nothing is missing, or if more runs would not change the
+   * verdict.
+   *
+   * @param isAllMade whether all planned runs are done, so that none of them can still test a kind of fault
+   */
+  private nextForEvidence(isAllMade: boolean): Extract<Requirement, { kind: 'run' }> | undefined {
+    const { runs, replaced = [], calibration, shard, plan } = this.record;
+    const { catalogue } = this.planned;
+    const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
+    const wasUnlucky = (run: CampaignRun) => mayRepeat(unknownReasonOfListed(run), traitsOf(run.backend, catalogue));
+    const open = runs.filter((run) => run.verdict !== 'valid' && !isUncountedSample(run));
+    if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
+    const required = this.own.flatMap((run) => (isVariedRun(run) ? [] : run));
+    const isUnmeasured = required.some(({ paced }) => paced) && calibration === undefined;
+    // Another shard's runs may test a kind of fault too.
+    const faults = isAllMade && !shard && !isUnmeasured ? (plan as CampaignPlan).faults : [];
+    const addedFor = (fault: Parameters<typeof addedRuns>[0]) => addedRuns(fault, required, catalogue, calibration);
+    const [after] = open;
+    if (after) {
+      const added = faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => addedFor({ backend, kind })));
+      const run = [...required, ...added].find(({ title }) => title === after.title);
+      return run && { kind: 'run', run, after };
+    }
+    const unused = undertestedFaultKinds(faults, runs).map((fault) =>
+      addedFor(fault).find(({ title }) => runs.every((run) => run.title !== title)),
+    );
+    const [run] = unused;
+    return run && !unused.includes(undefined) ? { kind: 'run', run } : undefined;
+  }
+}
