@@ -6,6 +6,7 @@ import { hasRun } from '../../results/store/function-coverage.js';
 import {
   EMPTY_MEMORY,
   type HuntMemory,
+  isUntried,
   OFTEN,
   type RememberedEpisode,
   type Seen,
@@ -123,7 +124,7 @@ function seenAfter(
 /** Each point belongs to the first episode that reached it. Those with the rarest recent points are kept. */
 function episodesAfter(all: readonly RememberedEpisode[], memory: HuntMemory): RememberedEpisode[] {
   const { points, nights } = memory;
-  const isDue = (name: string): boolean => Math.round(triesOf(memory, name)) === 0;
+  const isDue = (name: string): boolean => isUntried(triesOf(memory, name));
   const leads = new Map(
     all.flatMap((each) => (each.lead && isDue(each.lead) && isDue(each.id) ? [[each.lead, each]] : [])),
   );

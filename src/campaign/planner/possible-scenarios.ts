@@ -1,9 +1,9 @@
 import type { NightLog } from '../../results/store/night-log.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
-import { isDrawn, isFixed, isLeftOut, OTHER_SCENARIOS } from '../drawing/scenario-table.js';
+import { isLeftOut, OTHER_SCENARIOS } from '../drawing/scenario-table.js';
 import { sourcesFor } from './episodes/shares.js';
 import type { Search } from './search.js';
-import { OTHER_SCENARIOS_EVERY } from './sources/other-scenarios.js';
+import { OTHER_SCENARIOS_EVERY, playableScenarios } from './sources/other-scenarios.js';
 
 /** The scenarios that the cluster can have beside the standard ones, and the share of the hunt that each group gets. */
 export async function possibleScenarios({ drawer, record, episodes }: Search): Promise<NightLog['scenarios']> {
@@ -18,10 +18,8 @@ export async function possibleScenarios({ drawer, record, episodes }: Search): P
 }
 
 async function ofRuns(drawer: RunDrawer): Promise<NightLog['scenarios']> {
-  const cluster = await drawer.clusterOf(drawer.target.plain(0));
-  const drawn = { names: [] as string[], share: 1 };
-  const others = { names: [] as string[], share: 1 / OTHER_SCENARIOS_EVERY };
-  for (const each of drawer.table)
-    if (!isFixed(each) && (await drawer.canPlay(each))) (isDrawn(each, cluster) ? drawn : others).names.push(each.name);
+  const playable = await playableScenarios(drawer);
+  const drawn = { names: playable.drawn.map(({ name }) => name), share: 1 };
+  const others = { names: playable.others.map(({ name }) => name), share: 1 / OTHER_SCENARIOS_EVERY };
   return isLeftOut(OTHER_SCENARIOS, drawer.target) ? [drawn] : [drawn, others];
 }

@@ -21,7 +21,7 @@ const natural = amount.int();
 const seenSchema = z.tuple([natural.positive(), natural.optional()]);
 
 /** The faults of one episode, or of one run without episodes. */
-export const rememberedEpisodeSchema = runOptionsSchema.pick({ nodes: true, workload: true, nemeses: true }).extend({
+export const rememberedEpisodeSchema = runOptionsSchema.pick({ nodes: true, nemeses: true }).extend({
   /** A hash of its faults. Its variations count as tried under this name. */
   id: z.string(),
   /** The coverage points that no earlier episode had reached. */
@@ -81,6 +81,11 @@ export function triesOf({ tried, build }: Pick<HuntMemory, 'tried' | 'build'>, n
   if (!Object.hasOwn(tried, name)) return 0;
   const [times = 0, triedBuild = build] = tried[name] ?? [];
   return Math.max(AFTER_CHANGE.least, times * AFTER_CHANGE.factor ** Math.max(0, build - triedBuild));
+}
+
+/** Whether something with this many tries is due as if it had none. Tries on much older code fade to that. */
+export function isUntried(tries = 0): boolean {
+  return Math.round(tries) === 0;
 }
 
 /** Neither is present before the first night. */

@@ -80,11 +80,23 @@ export class Remembered {
  *
  * @param number 0 for a run without episodes
  */
-export function episodeIn({ nemeses: all, nodes, workload }: RunOptions, number: number): RememberedEpisode {
+export function episodeIn({ nemeses: all, nodes }: RunOptions, number: number): RememberedEpisode {
   const nemeses = all
     .filter((each) => episodeOf(each) === number && 'duration' in each.options && each.options.after !== 'rounds')
     .map(({ name, options: { episode: _, ...options } }) => ({ name, options }));
-  return { id: `episode ${hash53(JSON.stringify(nemeses)).toString(36)}`, nodes, workload, nemeses, reached: [] };
+  return { id: `episode ${hash53(JSON.stringify(nemeses)).toString(36)}`, nodes, nemeses, reached: [] };
+}
+
+/**
+ * Sorts episodes by how rare their coverage is, and how seldom they have been varied. What a hunt reaches late is rare,
+ * so the number of an episode's `run` counts too.
+ */
+export function mostPromisingFirst<Episode extends { id: string; rarity: number; run?: number }>(
+  episodes: readonly Episode[],
+  tried: (id: string) => number,
+): Episode[] {
+  const scoreOf = ({ id, rarity, run = 1 }: Episode) => (Math.sqrt(run) * Math.log2(1 + rarity)) / (1 + tried(id));
+  return episodes.toSorted((left, right) => scoreOf(right) - scoreOf(left));
 }
 
 /** Whether a run can play the episode on any later build. A function that it waits for by name may be gone there. */

@@ -1,6 +1,7 @@
+import { isUntried } from '../../../results/store/hunt-memory.js';
 import { singleFaults } from './combinations.js';
 import type { ProposedEpisode, SourceContext } from './episode-source.js';
-import { episodeIn, stepsOf } from './remembered.js';
+import { episodeIn, mostPromisingFirst, stepsOf } from './remembered.js';
 
 /** How many of the episodes with new coverage are varied at a time. */
 const BEST = 6;
@@ -21,11 +22,7 @@ export async function variations(context: SourceContext): Promise<ProposedEpisod
     ),
     ...remembered.episodes().flatMap((each) => (each.lead ? [] : { ...each, run: REMEMBERED_AS_RUN })),
   ];
-  // What a hunt reaches late is rare.
-  const scoreOf = ({ id, run, rarity }: (typeof all)[number]): number =>
-    (Math.sqrt(run) * Math.log2(1 + rarity)) / (1 + tried(id));
-  return all
-    .sort((left, right) => scoreOf(right) - scoreOf(left))
+  return mostPromisingFirst(all, tried)
     .slice(0, BEST)
     .map((episode) => {
       const own = stepsOf(episode);
@@ -40,6 +37,6 @@ export async function variations(context: SourceContext): Promise<ProposedEpisod
 export async function openLeads({ remembered, tried }: SourceContext): Promise<ProposedEpisode[]> {
   return remembered
     .episodes()
-    .filter(({ id, lead }) => lead && [lead, id].every((name) => Math.round(tried(name)) === 0))
+    .filter(({ id, lead }) => lead && [lead, id].every((name) => isUntried(tried(name))))
     .map((episode) => ({ parts: [episode.id], schedule: stepsOf(episode) }));
 }

@@ -1,3 +1,4 @@
+import { isUntried } from '../../../results/store/hunt-memory.js';
 import type { EpisodeSources } from '../../../results/store/sources.js';
 import { isLeftOut } from '../../drawing/scenario-table.js';
 import type { RunWithWarning } from '../../runs/run-summary.js';
@@ -46,13 +47,12 @@ export function namesOf({ kind, sign }: RunWithWarning): string[] {
  */
 export function affordableWarning(before: EpisodeSources, all: readonly RunWithWarning[]): ReturnType<WarningChooser> {
   // Tries on older builds count as fractions.
-  const tried = (name: string): number => Math.round(before.tried[name] ?? 0);
-  const triesOf = ({ kind }: { kind: string }): number => tried(kind);
+  const triesOf = ({ kind }: { kind: string }): number => Math.round(before.tried[kind] ?? 0);
   // An error is new only once. All errors are one kind, so that a talkative server's do not crowd out the warnings.
   const fresh = all.filter((each) =>
     namesOf(each)
       .slice(1)
-      .every((name) => tried(name) === 0),
+      .every((name) => isUntried(before.tried[name])),
   );
   const [warned] = fresh.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
   if (warned === undefined) return undefined;

@@ -17,10 +17,10 @@ export function otherScenarios({ drawer, options, remembered, avoidance, episode
     async next({ number, seed }) {
       if (number % OTHER_SCENARIOS_EVERY !== 0) return undefined;
       // Short hunts with different seeds play different ones, and nights the least tried.
-      listed ??= undrawnScenarios(drawer).then((all) =>
+      listed ??= playableScenarios(drawer).then(({ others }) =>
         new Random(options.seed)
           .fork('other scenarios')
-          .shuffle(all)
+          .shuffle(others)
           .sort((left, right) => remembered.tried(left.name) - remembered.tried(right.name)),
       );
       const all = await listed;
@@ -32,10 +32,11 @@ export function otherScenarios({ drawer, options, remembered, avoidance, episode
   };
 }
 
-async function undrawnScenarios(drawer: RunDrawer): Promise<Scenario[]> {
+/** The scenarios that the cluster can have beside the fixed ones: those that its random runs draw, and the others. */
+export async function playableScenarios(drawer: RunDrawer): Promise<Record<'drawn' | 'others', Scenario[]>> {
   const cluster = await drawer.clusterOf(drawer.target.plain(0));
-  const undrawn: Scenario[] = [];
+  const [drawn, others]: [Scenario[], Scenario[]] = [[], []];
   for (const each of drawer.table)
-    if (!isFixed(each) && !isDrawn(each, cluster) && (await drawer.canPlay(each))) undrawn.push(each);
-  return undrawn;
+    if (!isFixed(each) && (await drawer.canPlay(each))) (isDrawn(each, cluster) ? drawn : others).push(each);
+  return { drawn, others };
 }

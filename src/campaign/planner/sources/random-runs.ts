@@ -1,6 +1,7 @@
 import type { Scenario } from '../../../core/contracts/scenario.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import { Random } from '../../../core/kernel/random.js';
+import { isUntried } from '../../../results/store/hunt-memory.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import type { DrawnRun } from '../../drawing/fresh-run.js';
 import { goldenRatioPosition, reweighted } from '../../drawing/swarm.js';
@@ -42,7 +43,7 @@ class RandomRuns implements Source {
   constructor(private readonly search: Search) {
     const { overlap, state, drawer, remembered } = search;
     this.table = drawer.table.map((each) =>
-      remembered.isEmpty || Math.round(remembered.tried(each.name)) > 0
+      remembered.isEmpty || !isUntried(remembered.tried(each.name))
         ? each
         : { ...each, weight: UNTRIED_FACTOR * each.weight },
     );

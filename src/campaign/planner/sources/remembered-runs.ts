@@ -1,5 +1,5 @@
 import { isLeftOut } from '../../drawing/scenario-table.js';
-import { stepsOf } from '../episodes/remembered.js';
+import { mostPromisingFirst, stepsOf } from '../episodes/remembered.js';
 import type { Search } from '../search.js';
 import type { Source } from '../source.js';
 
@@ -11,9 +11,7 @@ const EVERY = 11;
 /** Where runs have no episodes: plays the faults with which earlier nights reached something rare, with other times. */
 export function rememberedRuns({ drawer, remembered, avoidance, episodes }: Search): Source | undefined {
   if (episodes || !drawer.hasClients || isLeftOut(VARIATIONS, drawer.target)) return undefined;
-  const scoreOf = ({ id, rarity }: { id: string; rarity: number }) =>
-    Math.log2(1 + rarity) / (1 + remembered.tried(id));
-  const all = remembered.episodes().sort((left, right) => scoreOf(right) - scoreOf(left));
+  const all = mostPromisingFirst(remembered.episodes(), (id) => remembered.tried(id));
   return {
     async next({ number, seed }) {
       const due = number % EVERY === 0 ? all[number / EVERY - 1] : undefined;

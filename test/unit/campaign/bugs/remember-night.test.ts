@@ -7,6 +7,7 @@ import { progressPart } from '../../../../src/results/report/campaign/progress-p
 import type { NightlyResult } from '../../../../src/results/store/bugs.js';
 import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';
 import {
+  EMPTY_MEMORY,
   type HuntMemory,
   huntMemorySchema,
   memoryText,
@@ -26,7 +27,7 @@ interface Tonight extends Partial<NightLog> {
 const KILL = { name: 'kill', options: { duration: '1s' } };
 
 const episodeWith = (id: string, functions: readonly string[]): RememberedEpisode => ({
-  ...{ id, nodes: 3, workload: 'register', nemeses: [KILL] },
+  ...{ id, nodes: 3, nemeses: [KILL] },
   reached: functions.map(pointOfFunction),
 });
 
@@ -164,4 +165,10 @@ describe('the progress of nights', () => {
     );
     expect(page.match(/<figure class="slower">[\s\S]*?<\/figure>/)?.[0].match(/<circle/g)).toHaveLength(7);
   });
+});
+
+it("an older version's memory opens, although its episodes name their workloads", () => {
+  const episode = episodeWith('older', ['append']);
+  const stored = { ...EMPTY_MEMORY, episodes: [{ ...episode, workload: 'register' }] };
+  expect(huntMemorySchema.parse(stored).episodes).toEqual([episode]);
 });
