@@ -5,10 +5,13 @@ import { sumOfSources } from '../../../src/results/store/sources.js';
 
 const lead = (kind: string, atUs: number, sign?: string) => ({ kind, atUs, sign }) as RunWithWarning;
 
-/** The lead that is followed after continuations have done this much work, and two other sources 100 together. */
+/**
+ * The lead that is followed after continuations have done this much work, and two other sources 100 together. Repeating a
+ * run takes as much work as the lead has microseconds.
+ */
 function chosen(work: number, tried: Record<string, number>, leads: RunWithWarning[]): RunWithWarning | undefined {
   const bySource = { warnings: { work }, one: { work: 60 }, other: { work: 40 } };
-  return affordableWarning(sumOfSources([{ bySource, tried }]), leads)?.warned;
+  return affordableWarning(sumOfSources([{ bySource, tried }]), leads, ({ atUs }) => atUs)?.warned;
 }
 
 it.each([
@@ -26,4 +29,11 @@ it('an error is followed once, and all errors take turns with the warnings as on
   expect(chosen(0, tried, [old])).toBeUndefined();
   expect(chosen(0, tried, [old, fresh])).toBe(fresh);
   expect(chosen(0, tried, [old, fresh, warning])).toBe(warning);
+});
+
+it('an error is followed only if its whole continuation fits into the smaller share, and a warning whatever it costs', () => {
+  const [cheap, costly, warning] = [lead('error', 3, 'early'), lead('error', 4, 'late'), lead('BecomeLeader', 90)];
+  expect(chosen(2, {}, [cheap])).toBe(cheap);
+  expect(chosen(2, {}, [costly])).toBeUndefined();
+  expect(chosen(2, { BecomeLeader: 1 }, [costly, warning])).toBe(warning);
 });

@@ -1,7 +1,7 @@
 import { isUntried } from '../../../results/store/hunt-memory.js';
 import type { EpisodeSources } from '../../../results/store/sources.js';
 import { isLeftOut } from '../../drawing/scenario-table.js';
-import type { RunWithWarning } from '../../runs/run-summary.js';
+import type { RunSummary, RunWithWarning } from '../../runs/run-summary.js';
 import type { Search } from '../search.js';
 import type { Source, WarningChooser } from '../source.js';
 import { nextContinuation } from './continuations.js';
@@ -15,6 +15,9 @@ export const WARNINGS_SOURCE = 'warnings';
  */
 const SHARES = { fresh: 0.3, triesOfKind: 6, stale: 0.05 } as const;
 
+/** Correct servers log an unusual error in most runs. So this kind of lead gets the smaller share, and must fit into it beforehand. */
+const WEAK_KIND = 'error';
+
 /** Continues runs from the steps at which their checks have warned. */
 export function continuations(search: Search): Source {
   const { episodes, drawer } = search;
@@ -26,7 +29,7 @@ export function continuations(search: Search): Source {
       if (number <= episodes.opening.measuring || made.length > 1) return undefined;
       const before = await episodes.before(number);
       return nextContinuation(search, number, made, (warnings) => {
-        const chosen = affordableWarning(before, warnings);
+        const chosen = affordableWarning(before, warnings, (warned) => workToRepeat(made[0], warned));
         if (chosen) episodes.expectFollowUp(number, { source: WARNINGS_SOURCE, parts: namesOf(chosen.warned) });
         return chosen;
       });
@@ -44,8 +47,13 @@ export function namesOf({ kind, sign }: RunWithWarning): string[] {
  * Undefined if continuations have had their share.
  *
  * @param before the tally that the run was planned by
+ * @param workOf what it takes to repeat the run up to a warning
  */
-export function affordableWarning(before: EpisodeSources, all: readonly RunWithWarning[]): ReturnType<WarningChooser> {
+export function affordableWarning(
+  before: EpisodeSources,
+  all: readonly RunWithWarning[],
+  workOf: (warned: RunWithWarning) => number,
+): ReturnType<WarningChooser> {
   // Tries on older builds count as fractions.
   const triesOf = ({ kind }: { kind: string }): number => Math.round(before.tried[kind] ?? 0);
   // An error is new only once. All errors are one kind, so that a talkative server's do not crowd out the warnings.
@@ -54,11 +62,22 @@ export function affordableWarning(before: EpisodeSources, all: readonly RunWithW
       .slice(1)
       .every((name) => isUntried(before.tried[name])),
   );
-  const [warned] = fresh.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
-  if (warned === undefined) return undefined;
   const { [WARNINGS_SOURCE]: own, ...others } = before.bySource;
+  const ownWork = own?.work ?? 0;
   const otherWork = Object.values(others).reduce((sum, { work }) => sum + work, 0);
-  const turn = triesOf(warned);
-  const share = turn < SHARES.triesOfKind ? SHARES.fresh : SHARES.stale;
-  return (own?.work ?? 0) <= share * otherWork ? { warned, turn } : undefined;
+  const isAffordable = (warned: RunWithWarning): boolean =>
+    warned.kind === WEAK_KIND
+      ? ownWork + workOf(warned) <= SHARES.stale * otherWork
+      : ownWork <= (triesOf(warned) < SHARES.triesOfKind ? SHARES.fresh : SHARES.stale) * otherWork;
+  const [warned] = fresh
+    .filter(isAffordable)
+    .sort((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
+  return warned && { warned, turn: triesOf(warned) };
+}
+
+/** The work of the run's episodes, up to the one with the warning. */
+function workToRepeat({ yields }: RunSummary, { atUs }: RunWithWarning): number {
+  const episodes = yields?.episodes ?? [];
+  const last = episodes.findIndex(({ endUs = Number.POSITIVE_INFINITY }) => atUs <= endUs);
+  return episodes.slice(0, last < 0 ? undefined : last + 1).reduce((sum, { work }) => sum + work, 0);
 }
