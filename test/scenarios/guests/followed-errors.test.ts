@@ -14,14 +14,16 @@ import { folderWith } from '../../support/plugin-folder.js';
 
 /**
  * Servers that only say whether they found their disk damaged when they started. They compact it five times a second, and a
- * crash in the middle of that damages it. With `rot`, n2 also damages its disk after a second, and logs that.
+ * crash in the middle of that damages it. With `rot`, n2 also damages its disk after a second, and logs that. With
+ * `restarted`, they compact only once they have been restarted.
  */
 const SERVER = `const fs = require('node:fs');
 const [id, bug] = process.argv.slice(-2);
-const [half, rotten] = ['/assay/data/half', '/assay/data/rotten'];
+const [half, rotten, started] = ['/assay/data/half', '/assay/data/rotten', '/assay/data/started'];
 const isDamaged = fs.existsSync(half) || fs.existsSync(rotten);
 if (isDamaged) console.error('error: the snapshot is corrupt');
-else setInterval(() => { fs.writeFileSync(half, ''); fs.unlinkSync(half); }, 200);
+else if (bug !== 'restarted' || fs.existsSync(started)) setInterval(() => { fs.writeFileSync(half, ''); fs.unlinkSync(half); }, 200);
+fs.writeFileSync(started, '');
 console.error('error: unexpected flag');
 if (id === 'n2') console.error('error: cannot connect to a peer');
 if (bug === 'rot' && id === 'n2' && !isDamaged)
@@ -100,6 +102,13 @@ it('a node that has logged an error shows its damage once it has restarted and l
 
 it('a crash that has damaged one node loses data once every node has had it', async () => {
   expect(await followed('crashing-all', { ...CRASH, loses: ({ damaged }) => damaged.size === 3 })).toBe('invalid');
+});
+
+it('the other nodes also get the restart that led the damaged node to its file operation', async () => {
+  const restart = 'kill:target=one,after=calm,victim=2,interval=100ms,duration=50ms,episode=1';
+  const episode = `${restart},kill:target=one,after=heal,victim=2,at=create:half,duration=1s`;
+  const loses: Loses = ({ damaged }) => damaged.size === 3;
+  expect(await followed('crashing-all', { bug: 'restarted', episode, loses })).toBe('invalid');
 });
 
 it.each(['reading', 'crashing-all'] as const)('%s finds nothing in a cluster that repairs the damage', async (name) => {

@@ -1,4 +1,5 @@
 import { onlyReads } from '../../../core/history/only-reads.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { ScheduledFault, ScheduledOperation } from '../../../results/store/schedule.js';
@@ -17,6 +18,9 @@ const DOWN_US = usFromMs(50);
 /** How long the load goes on after {@link crashingAll} has repeated its crash, in election times. */
 const AFTER_CRASH = 8;
 
+/** A kill may have led to a file operation that comes this many election times later. */
+const BEFORE_CRASH = 3;
+
 /** The crash at a file operation that a lead with the follow-up `crashing-all` names. */
 export function crashOf({ run, node, atUs }: RunWithWarning): ScheduledFault | undefined {
   return run.schedule.faults.findLast(
@@ -24,29 +28,34 @@ export function crashOf({ run, node, atUs }: RunWithWarning): ScheduledFault | u
   );
 }
 
-/** Repeats a run in which a crash at a file operation has harmed a node. Now each node crashes at that operation. */
+/**
+ * Repeats a run in which a crash at a file operation has harmed a node. Now each node crashes at that operation. A restart
+ * may have led to the operation, so the others also get the node's kills just before it.
+ */
 export function crashingAll(warned: RunWithWarning, electionMs: number): ScheduledRun {
-  const { run, nodes, atUs } = warned;
+  const { run, nodes, node: harmed, atUs } = warned;
   const crash = crashOf(warned);
-  if (!crash?.at) throw new Error(`the schedule has no crash of ${warned.node} by ${atUs} µs`);
-  const { fromUs, nemesis, fault, at } = crash;
+  if (!crash) throw new Error(`the schedule has no crash of ${harmed} by ${atUs} µs`);
+  const isRecentKill = ({ fault, fromUs }: ScheduledFault): boolean =>
+    fault.kind === 'kill' && fault.nodes.join() === harmed && fromUs >= atUs - usFromMs(BEFORE_CRASH * electionMs);
+  const others = { ...run, schedule: { faults: run.schedule.faults.filter((each) => each !== crash) } };
+  const before = faultsUpTo(others, atUs, atUs + 1).flatMap((each) =>
+    isRecentKill(each) ? atEach(nodes, each) : each,
+  );
   // The nodes return at once, so that the load brings the last of them to the operation too.
-  const crashes = nodes.map((node) => ({
+  const crashes = atEach(nodes, { ...crash, untilUs: crash.fromUs + DOWN_US });
+  return continued(warned, [...before, ...crashes], msFromUs(atUs) + AFTER_CRASH * electionMs);
+}
+
+/** The crash of one node, once for each of these. Only that node knows how often it had made the operation before. */
+function atEach(nodes: readonly NodeId[], { fromUs, untilUs, nemesis, fault, at }: ScheduledFault): ScheduledFault[] {
+  return nodes.map((node) => ({
     fromUs,
-    untilUs: fromUs + DOWN_US,
+    untilUs,
     nemesis,
     fault: { ...fault, nodes: [node] },
-    at: node === at.node ? at : { node, function: at.function },
+    ...(at && { at: node === at.node ? at : { node, function: at.function } }),
   })) as ScheduledFault[];
-  const others = {
-    ...run,
-    schedule: { ...run.schedule, faults: run.schedule.faults.filter((each) => each !== crash) },
-  };
-  return continued(
-    warned,
-    [...faultsUpTo(others, atUs, atUs + 1), ...crashes],
-    msFromUs(atUs) + AFTER_CRASH * electionMs,
-  );
 }
 
 /**
