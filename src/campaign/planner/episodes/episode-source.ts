@@ -12,6 +12,11 @@ import type { Remembered } from './remembered.js';
 /** The name under which the runs with episodes of several sources are counted. */
 export const MIXED_RUNS = 'mixed runs';
 
+/** The name under which the runs with so many nodes are counted. */
+export function nameOfSize(nodes: number): string {
+  return `${nodes} nodes`;
+}
+
 /** Proposes episodes, or whole runs if they need a cluster or a workload of their own. */
 export interface EpisodeSource {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { CUT_IN_FLIGHT, UNEVEN_FOLLOWERS } from '../../../scenarios/busy.js';
 import { withEpisodes, withFewKeys } from '../../drawing/draw-episodes.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
-import { MIXED_RUNS, type ProposedRun, type SourceContext } from './episode-source.js';
+import { MIXED_RUNS, nameOfSize, type ProposedRun, type SourceContext } from './episode-source.js';
 import { sparseRun } from './sparse-run.js';
 
 const SHORT = { timeLimitMs: 1000, rate: 5, concurrency: 21 } as const;
@@ -27,5 +27,5 @@ export async function busyRunOfLargestCluster(context: SourceContext): Promise<P
     nemeses: steps.map((step) => drawNemesis(step, random, { tempo })).map(({ name, options }) => ({ name, options })),
   }));
   const { run: drawn } = await withEpisodes(run, episodes, possible);
-  return drawn.audits ? [{ name: 'many updates in the largest cluster', run: drawn }] : [];
+  return drawn.audits ? [{ name: 'many updates in the largest cluster', parts: [nameOfSize(nodes)], run: drawn }] : [];
 }

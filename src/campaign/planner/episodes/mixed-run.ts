@@ -20,6 +20,7 @@ import type { Origin, Plan, TallyNames } from '../source.js';
 import {
   type EpisodeSource,
   MIXED_RUNS,
+  nameOfSize,
   type ProposedEpisode,
   proposalsOf,
   type SourceContext,
@@ -42,9 +43,9 @@ interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads' | 'remem
 }
 
 /** The plan of a run whose episodes all come from one source. */
-export function planOf(source: string, run: RunOptions, name?: string): Plan {
+export function planOf(source: string, run: RunOptions, names: TallyNames = {}): Plan {
   const later = episodeNumbers(run).slice(1);
-  return { options: run, origins: [{ source, name }, ...later.map(() => ({ source }))] };
+  return { options: run, origins: [{ source, ...names }, ...later.map(() => ({ source }))] };
 }
 
 /**
@@ -76,9 +77,10 @@ export class MixedRun {
       .filter((each) => each !== main)
       .sort((left, right) => rankOf(left) - rankOf(right));
     const workload = OTHER_WORKLOAD[turn % OTHER_WORKLOAD.length] ? other : main;
-    // A scenario may have asked for another size than the one that was due.
+    // A scenario may have asked for another size than the one that was due. Half a run is added, so that the commonest size,
+    // which is the cheapest, comes first.
     const shareUsed = (size: number): number =>
-      (sources.tried[`${size} nodes`] ?? 0) / sizes.filter((each) => each === size).length;
+      (0.5 + (sources.tried[nameOfSize(size)] ?? 0)) / sizes.filter((each) => each === size).length;
     const inTurn = [...sizes.slice(offset % sizes.length), ...sizes];
     const [nodes = plain.nodes] = inTurn.sort((left, right) => shareUsed(left) - shareUsed(right));
     this.outline = { nodes, workload };
@@ -123,9 +125,9 @@ export class MixedRun {
 
   private async wholeRunOf(source: EpisodeSource): Promise<Plan | undefined> {
     const context = await this.context();
-    for (const { name, run } of leastTriedFirst((await source.runs?.(context)) ?? [], source, context))
+    for (const { run, ...names } of leastTriedFirst((await source.runs?.(context)) ?? [], source, context))
       if (run && (await this.given.avoiding(run)).nemeses.length === run.nemeses.length)
-        return planOf(source.name, run, name);
+        return planOf(source.name, run, names);
     return undefined;
   }
 
@@ -146,7 +148,7 @@ export class MixedRun {
       const nemeses = await drawer.audited(faults, drawAuditCrash(faults, this.sources.startCost, random));
       const ofRun = this.begun
         ? []
-        : [MIXED_RUNS, `${drawer.run.nodes} nodes`, `workload ${this.outline.workload.name}`];
+        : [MIXED_RUNS, nameOfSize(drawer.run.nodes), `workload ${this.outline.workload.name}`];
       const origin = { source: source.name, name, parts: [...parts, ...ofRun] };
       this.episodes.push({ nemeses, ...origin });
       this.sources = tallyPlanned(this.sources, [origin]);

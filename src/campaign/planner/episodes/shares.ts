@@ -22,7 +22,7 @@ const CHOSEN: EpisodeSource = { name: CHOSEN_SOURCE, share: 20 };
 /** Where the episodes of a server come from, after the standard scenarios. The manual describes each source. */
 // biome-ignore format: a table
 export const EPISODE_SOURCES: readonly EpisodeSource[] = [
-  { name: 'compound-faults',    share: 6,   headStart: 17, isOrdered: true },
+  { name: 'compound-faults',    share: 6,   headStart: 14, isOrdered: true },
   { name: 'faults-in-states',   share: 3,   generate: faultsInStates },
   { name: 'many-faults',        share: 3,   generate: manyFaults, headStart: 3, isOrdered: true },
   { name: 'lagging-nodes',      share: 3 },
