@@ -122,8 +122,10 @@ const STEPS: Readonly<Record<string, Steps>> = {
     ],
     3,
   ),
-  // A later election would hide a leader that still waits for its successor.
-  'a failed transfer of leadership': scenario({ nodes: 3 }, [transfer({ to: 'isolated' }, SOON)], 3),
+  // A later election would hide a leader that still waits for its successor. A node that was down starts none as it returns.
+  'a failed transfer of leadership': ['down', 'isolated'].flatMap((to) =>
+    scenario({ nodes: 3 }, [transfer({ to }, SOON)]),
+  ),
   // Of three nodes, a joint configuration would never need the one that leaves.
   'a quorum needs a laggard that is leaving': scenario({ nodes: 4, outrunsLog: true }, [
     partition({ ...ALONE, ...FOLLOWER }, { ...A_WHILE, lastsMs: [2500, 4000] }),

@@ -1,4 +1,4 @@
-import { disk, kill, membership, partition, type Steps, transfer, withWeight } from 'assay/plugin';
+import { disk, kill, membership, partition, type Steps, transfer } from 'assay/plugin';
 import {
   cutOffAt,
   FORCED_ELECTIONS,
@@ -55,18 +55,31 @@ export const SLOW_MEMBER_CHANGES: readonly Steps[] = [
 const FAILOVER = partition({ shape: 'isolate-one', after: 'calm', until: 'served' }, { ...BRIEF, mayStick: true });
 
 /** After a change, the nodes must find their members on their disks. Then the cluster depends on what they have found. */
-export const RESTARTS_AFTER_MEMBER_CHANGE: readonly Steps[] = [
-  ...['shrink', 'shrink', 'replace'].map((change) => [
-    membership({ change, after: 'calm' }, BRIEF),
-    kill({ target: 'all', after: 'heal' }, { lastsMs: [10, 300], pausesMs: [50, 500], mayStick: true }),
-    ...twiceInARun([FAILOVER]),
-  ]),
-  // Half of the nodes are a majority only for one that counts the learner.
-  ...withWeight(2, [
-    membership({ change: 'learner', after: 'calm', until: 'end' }, { lastsMs: [1, 2], pausesMs: [20, 100], nodes: 4 }),
+export const RESTARTS_AFTER_MEMBER_CHANGE: readonly Steps[] = ['shrink', 'shrink', 'replace'].map((change) => [
+  membership({ change, after: 'calm' }, BRIEF),
+  kill({ target: 'all', after: 'heal' }, { lastsMs: [10, 300], pausesMs: [50, 500], mayStick: true }),
+  ...twiceInARun([FAILOVER]),
+]);
+
+const LEARNER = membership(
+  { change: 'learner', after: 'calm', until: 'end' },
+  { lastsMs: [1, 2], pausesMs: [20, 100], nodes: 4 },
+);
+
+const TIE = partition({ shape: 'tie', after: 'heal' }, { lastsMs: [800, 1500], pausesMs: [600, 800] });
+
+/** Half of the nodes are a majority only for one that counts the learner. A restart may make it forget who votes. */
+export const TIES_WITH_LEARNER: readonly Steps[] = [
+  [
+    LEARNER,
     kill({ target: 'all', after: 'fault' }, { lastsMs: [1, 20], pausesMs: [100, 200] }),
-    partition({ shape: 'tie', after: 'heal' }, { lastsMs: [800, 1500], pausesMs: [600, 800] }),
-  ]),
-  // A change is undone, and the configuration before it is only in a snapshot.
+    TIE,
+    { ...TIE },
+    { ...TIE },
+  ],
+];
+
+/** A change is undone, and the configuration before it is only in a snapshot. */
+export const UNDONE_MEMBER_CHANGES: readonly Steps[] = [
   [membership({ change: 'deposed' }, { lastsMs: [500, 1000], pausesMs: [100, 400], outrunsLog: true })],
 ];
