@@ -6,7 +6,15 @@ import { type Bug, loadBugs } from './released/bug.js';
 import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
 import { type Choice, choose, USAGE } from './released/choice.js';
 import { SET_ASIDE } from './released/lot.js';
-import { describeScore, describeTotal, episodesOf, type Score, scoreOf, tableOfSources } from './released/score.js';
+import {
+  allShown,
+  describeScore,
+  describeTotal,
+  episodesOf,
+  type Score,
+  scoreOf,
+  tableOfSources,
+} from './released/score.js';
 import { flawOf } from './released/show.js';
 
 /** Measures how soon default campaigns report [bugs that production systems have released](released/README.md). */
@@ -41,7 +49,7 @@ async function show({ bugs, checkout }: Choice, results: string): Promise<void> 
 /** Prints each release as soon as its campaigns have ended, and then the sources. Returns the scores by the name of the bug. */
 async function measure(
   mode: 'hunt' | 'certify',
-  { bugs, seeds, without, checkout, limitS }: Choice,
+  { bugs, seeds, without, untilFound, checkout, limitS }: Choice,
   results: string,
 ): Promise<Map<string, Score[]>> {
   const rows = new Map<string, Score[]>();
@@ -56,10 +64,12 @@ async function measure(
     console.log(title);
     try {
       const campaigns: MeasuredCampaign[] = [];
-      for (const seed of seeds)
+      for (const seed of seeds) {
+        const request = { mode, system, release, seed, without, checkout, limitS: limitS(system) };
         campaigns.push(
-          await measureCampaign({ mode, system, release, seed, without, checkout, limitS: limitS(system) }, results),
+          await measureCampaign({ ...request, isEnough: untilFound ? allShown(own) : undefined }, results),
         );
+      }
       all.push(...campaigns);
       printRow(
         'episodes per CPU minute',

@@ -23,6 +23,8 @@ export interface CampaignRequest {
   readonly limitS: number;
   readonly without?: string | undefined;
   readonly checkout: string;
+  /** Gets each invalid run once. If it returns true, the campaign is interrupted. Default: only the limit ends it. */
+  readonly isEnough?: ((run: RunFolder) => Promise<boolean>) | undefined;
   /** For a hunt that ends by its own `--budget`, as a night does. It needs a core for itself. */
   readonly night?: { readonly name: string; readonly flags: readonly string[] };
 }
@@ -57,8 +59,8 @@ const SLACK = 4;
  * @throws Error if the release cannot be built, or Assay fails
  */
 export async function measureCampaign(request: CampaignRequest, results: string): Promise<MeasuredCampaign> {
-  const { mode, system, release, seed, limitS, without, night } = request;
-  const limit = Number.isFinite(limitS) ? `-${limitS}s` : '';
+  const { mode, system, release, seed, limitS, without, night, isEnough } = request;
+  const limit = Number.isFinite(limitS) ? `-${isEnough ? 'at-most-' : ''}${limitS}s` : '';
   const folder = join(
     results,
     `${mode}-${system}-${release}-seed-${seed}${limit}${without ? `-without-${without}` : ''}${night ? `-${night.name}` : ''}`,
@@ -92,7 +94,7 @@ async function build({ system, release, checkout }: CampaignRequest, folder: str
 }
 
 async function perform(
-  { mode, system, release, seed, limitS, without, checkout, night }: CampaignRequest,
+  { mode, system, release, seed, limitS, without, checkout, night, isEnough }: CampaignRequest,
   folder: string,
 ): Promise<Times> {
   const own =
@@ -108,11 +110,15 @@ async function perform(
   const isRunning = (): boolean => assay.exitCode === null && assay.signalCode === null;
   const times: Times = { cpuS: 0, reportedS: {} };
   const seen = new Set<string>();
-  while (isRunning() && (night || times.cpuS < limitS)) {
+  let hasEnough = false;
+  while (isRunning() && !hasEnough && (night || times.cpuS < limitS)) {
     await delay(POLL_MS);
     // A child that has ended counts only once its parent has waited for it.
     times.cpuS = Math.max(times.cpuS, treeCpuSeconds(pid));
-    for (const id of copyNewReports(folder, seen)) times.reportedS[id] = times.cpuS;
+    for (const id of copyNewReports(folder, seen)) {
+      times.reportedS[id] = times.cpuS;
+      if (await isEnough?.(new RunFolder(join(folder, 'reports', id)))) hasEnough = true;
+    }
   }
   const isInterrupted = isRunning() && process.kill(pid, 'SIGINT');
   const { all, exitCode = 255 } = await assay;

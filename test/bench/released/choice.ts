@@ -4,7 +4,7 @@ import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
 import { WORKING_TREE } from '../measure-program.js';
 import type { Bug } from './bug.js';
 
-export const USAGE = `usage: npm run bench -- released [hunt | certify | show] [--systems NAME,…] [--bugs NAME,…] [--with-set-aside]
+export const USAGE = `usage: npm run bench -- released [hunt | certify | show] [--systems NAME,…] [--bugs NAME,…] [--with-set-aside] [--until-found]
                                  [--seeds 1,2,3] [--minutes 4] [--without SOURCE] [--assay CHECKOUT] [--results FOLDER]`;
 
 const MODES = ['hunt', 'certify', 'show'] as const;
@@ -16,6 +16,8 @@ export interface Choice {
   readonly seeds: readonly number[];
   /** A source of episodes that the hunts leave out. */
   readonly without: string | undefined;
+  /** Whether a campaign ends once it has reported all chosen bugs of its release. */
+  readonly untilFound: boolean;
   /** The built checkout whose CLI is measured. */
   readonly checkout: string;
   readonly results: string | undefined;
@@ -38,6 +40,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
       assay: text,
       results: text,
       'with-set-aside': { type: 'boolean' },
+      'until-found': { type: 'boolean' },
     },
   });
   const named = positionals.join(' ') || 'hunt';
@@ -62,6 +65,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
     bugs,
     seeds: [...new Set(seeds.split(',').map(Number))],
     without: values.without,
+    untilFound: values['until-found'] ?? false,
     checkout: resolve(values.assay ?? WORKING_TREE),
     results: values.results && resolve(values.results),
     limitS: (system) => 60 * (minutes ?? usualMinutes) * (IN_JAVA.includes(system) ? 2 : 1),
