@@ -58,10 +58,13 @@ function optionsOf(
     operationTimeoutMs: options.operationTimeoutMs,
     ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: options.checkBudgetMs,
-    // Derive the seed only from the campaign's seed and the run's title, so that adding a workload or nemesis changes
-    // no other run.
-    seed: hash32(`${title} #${run.repetition}`, options.seed % 0x1_0000_0000),
+    seed: seedOf(`${title} #${run.repetition}`, options),
   };
+}
+
+/** A run's seed depends only on its title and the campaign's seed, so that adding a workload or nemesis changes no other run. */
+export function seedOf(title: string, campaign: { readonly seed: number }): number {
+  return hash32(title, campaign.seed % 0x1_0000_0000);
 }
 
 /** Turns on the optional parts of the step's workload. A step that needs the whole machine gets no costly part. */

@@ -16,6 +16,7 @@ import {
 import type { RunRequest } from '../../runs/run-request.js';
 import { isInterrupted, isRepeatedByResume } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
+import { seedOf } from './campaign-step.js';
 import { asChosen } from './drawn-runs.js';
 import type { Gap } from './gap.js';
 import { episodesNeeded, isNothingMissing, missingEvidenceOf, type RequiredEvidence, sum } from './needs.js';
@@ -80,7 +81,7 @@ export class EpisodeProgress {
       if (this.hasEnded()) return;
       let title = `${label} (${where})`;
       for (let again = 2; this.hasBegun(title); again++) title = `${label} ${again} (${where})`;
-      yield this.gap(title, { number: ++this.turns.all, seed: hash32(title, record.seed % 0x1_0000_0000), script });
+      yield this.gap(title, { number: ++this.turns.all, seed: seedOf(title, record), script });
     }
   }
 

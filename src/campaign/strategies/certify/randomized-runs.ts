@@ -1,6 +1,5 @@
 import { LEFT_OUT_SCENARIO } from '../../../core/contracts/scenario.js';
 import { count, grouped } from '../../../core/kernel/count.js';
-import { hash32 } from '../../../core/kernel/hash.js';
 import type { VariedRun } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, withPlugins } from '../../../run/catalogue/catalogue.js';
@@ -12,6 +11,7 @@ import type { WorkUnit } from '../../loop/strategy.js';
 import type { Requirement } from '../../planner/requirement.js';
 import type { Turn } from '../../planner/source.js';
 import type { RunRequest } from '../../runs/run-request.js';
+import { seedOf } from './campaign-step.js';
 import { asChosen, drawerFor, suitsDrawnRuns } from './drawn-runs.js';
 import type { CertifyOptions } from './options.js';
 import { backendForVariedRuns } from './profiles.js';
@@ -74,10 +74,6 @@ export async function planRandomizedRuns(options: CertifyOptions, all: Catalogue
     );
   }
   return { runs, leftOut, drawer: drawerFor(options, backend, catalogue) };
-}
-
-function seedOf(title: string, { seed }: CertifyOptions): number {
-  return hash32(title, seed % 0x1_0000_0000);
 }
 
 /** The planner's turn as this randomized run: with its title, and all that the user chose. */

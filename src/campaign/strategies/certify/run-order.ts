@@ -1,7 +1,7 @@
-import { hash32 } from '../../../core/kernel/hash.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { WorkUnit } from '../../loop/strategy.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
+import { seedOf } from './campaign-step.js';
 import { isVariedRun, type ListedRun } from './plan-campaign.js';
 import { VARIED_RUN_COUNTS } from './profiles.js';
 
@@ -12,7 +12,7 @@ import { VARIED_RUN_COUNTS } from './profiles.js';
 export function inOrder(runs: readonly ListedRun[], seed: number, hasBudget: boolean): ListedRun[] {
   const varied = runs.filter(isVariedRun);
   if (!hasBudget) return [...new Set([...varied, ...runs])];
-  const rank = ({ title }: ListedRun) => hash32(title, seed % 0x1_0000_0000);
+  const rank = ({ title }: ListedRun) => seedOf(title, { seed });
   const round = (run: ListedRun) => (isVariedRun(run) ? 1 : run.repetition);
   const broadFirst = runs.toSorted((left, right) => round(left) - round(right) || rank(left) - rank(right));
   return [...new Set([...varied.slice(0, VARIED_RUN_COUNTS.quick), ...broadFirst])];

@@ -4,6 +4,7 @@ import { type RunSummary, summaryOfUnstarted } from '../../../../../src/campaign
 import { certify } from '../../../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { isVariedRun } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
+import type { KnownFailures } from '../../../../../src/results/store/known-failures.js';
 import { imaginaryPool } from '../../../../support/campaign-runs.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../../../support/small-campaign.js';
 import { unreliable } from '../../../../support/unreliable-backend.js';
@@ -14,7 +15,11 @@ const catalogue = { ...small, backends: new Map([...small.backends, ['real', unr
 const unstarted = (request: RunRequest) => summaryOfUnstarted(request, 'No node came up.', false);
 
 /** Certifies with imaginary runs, which are valid unless `change` says otherwise. */
-async function certified(options: Partial<CertifyOptions>, change: (request: RunRequest) => Partial<RunSummary>) {
+async function certified(
+  options: Partial<CertifyOptions>,
+  change: (request: RunRequest) => Partial<RunSummary>,
+  known?: KnownFailures,
+) {
   const requests: RunRequest[] = [];
   const pool = imaginaryPool(
     1,
@@ -24,7 +29,7 @@ async function certified(options: Partial<CertifyOptions>, change: (request: Run
       return change(request);
     },
   );
-  const { record } = await certify({ ...SMALL, ...options }, await smallEnvironment({ catalogue, pool }));
+  const { record } = await certify({ ...SMALL, ...options }, await smallEnvironment({ catalogue, pool, known }));
   return { record, requests };
 }
 
@@ -43,6 +48,16 @@ describe('the required runs', () => {
       ...Array(4).fill({ keeps: 'always' }),
     ]);
   });
+});
+
+it('the randomized runs keep the faults of a known failure', async () => {
+  const known: KnownFailures = {
+    file: 'known.json',
+    failures: [{ checker: 'linearizability', rule: 'stale read', with: ['kill'], reason: 'Accepted.' }],
+  };
+  const drawn = async (given?: KnownFailures) =>
+    (await certified({ variedRuns: 20 }, () => ({}), given)).requests.map(({ options }) => options);
+  expect(await drawn(known)).toEqual(await drawn());
 });
 
 describe('real servers', () => {
