@@ -9,7 +9,14 @@ import { ResultsStore } from '../../../src/results/store/results.js';
 import { sumOfSources } from '../../../src/results/store/sources.js';
 import type { Bug } from '../../bench/released/bug.js';
 import { choose } from '../../bench/released/choice.js';
-import { describeTotal, episodesOf, scoreOf, tableOfSources, triggersIn } from '../../bench/released/score.js';
+import {
+  allShown,
+  describeTotal,
+  episodesOf,
+  scoreOf,
+  tableOfSources,
+  triggersIn,
+} from '../../bench/released/score.js';
 import { wasLogged } from '../../bench/released/violations.js';
 import { quickAssay } from '../../support/quick-assay.js';
 
@@ -56,14 +63,9 @@ describe('the score of a released bug', () => {
     );
     const run = new ResultsStore(join(folder, 'results')).open('latest');
     const campaign = { record: {} as CampaignRecord, cpuS: 60, reports: [7, 9].map((cpuS) => ({ run, cpuS })) };
-    const reported = await scoreOf(
-      bug('a-1', ({ rule }) => rule === 'stale-read'),
-      campaign,
-    );
-    const missed = await scoreOf(
-      bug('a-2', ({ rule, text }) => rule === 'stale-read' && text.includes('panic')),
-      campaign,
-    );
+    const shown = bug('a-1', ({ rule }) => rule === 'stale-read');
+    const other = bug('a-2', ({ rule, text }) => rule === 'stale-read' && text.includes('panic'));
+    const [reported, missed] = [await scoreOf(shown, campaign), await scoreOf(other, campaign)];
     expect([reported.reportedS, missed.reportedS]).toEqual([7, undefined]);
     expect(
       describeTotal([
@@ -71,6 +73,7 @@ describe('the score of a released bug', () => {
         [missed, missed],
       ]),
     ).toMatch(/^1 of 2 .* 1 of 4 /);
+    expect([await allShown([shown])(run), await allShown([shown, other])(run)]).toEqual([true, false]);
   });
 
   it("looks for evidence in one node's recent lines", () => {
