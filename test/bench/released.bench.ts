@@ -6,15 +6,7 @@ import { type Bug, loadBugs } from './released/bug.js';
 import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
 import { type Choice, choose, USAGE } from './released/choice.js';
 import { SET_ASIDE } from './released/lot.js';
-import {
-  allShown,
-  describeScore,
-  describeTotal,
-  episodesOf,
-  type Score,
-  scoreOf,
-  tableOfSources,
-} from './released/score.js';
+import { describeScore, describeTotal, episodesOf, type Score, scoreOf, tableOfSources } from './released/score.js';
 import { flawOf } from './released/show.js';
 
 /** Measures how soon default campaigns report [bugs that production systems have released](released/README.md). */
@@ -64,12 +56,9 @@ async function measure(
     console.log(title);
     try {
       const campaigns: MeasuredCampaign[] = [];
-      for (const seed of seeds) {
-        const request = { mode, system, release, seed, without, checkout, limitS: limitS(system) };
-        campaigns.push(
-          await measureCampaign({ ...request, isEnough: untilFound ? allShown(own) : undefined }, results),
-        );
-      }
+      const until = untilFound ? own : undefined;
+      const request = { mode, system, release, without, checkout, until, limitS: limitS(system) };
+      for (const seed of seeds) campaigns.push(await measureCampaign({ ...request, seed }, results));
       all.push(...campaigns);
       printRow(
         'episodes per CPU minute',

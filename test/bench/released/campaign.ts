@@ -14,6 +14,8 @@ import {
 } from '../../../src/results/store/results.js';
 import { treeCpuSeconds } from '../cpu-seconds.js';
 import { measureProgram } from '../measure-program.js';
+import { allShown } from './all-shown.js';
+import type { Bug } from './bug.js';
 
 export interface CampaignRequest {
   readonly mode: 'hunt' | 'certify';
@@ -23,8 +25,8 @@ export interface CampaignRequest {
   readonly limitS: number;
   readonly without?: string | undefined;
   readonly checkout: string;
-  /** Gets each invalid run once. If it returns true, the campaign is interrupted. Default: only the limit ends it. */
-  readonly isEnough?: ((run: RunFolder) => Promise<boolean>) | undefined;
+  /** The campaign is interrupted once it has reported all these bugs. Default: only the limit ends it. */
+  readonly until?: readonly Bug[] | undefined;
   /** For a hunt that ends by its own `--budget`, as a night does. It needs a core for itself. */
   readonly night?: { readonly name: string; readonly flags: readonly string[] };
 }
@@ -59,11 +61,13 @@ const SLACK = 4;
  * @throws Error if the release cannot be built, or Assay fails
  */
 export async function measureCampaign(request: CampaignRequest, results: string): Promise<MeasuredCampaign> {
-  const { mode, system, release, seed, limitS, without, night, isEnough } = request;
-  const limit = Number.isFinite(limitS) ? `-${isEnough ? 'at-most-' : ''}${limitS}s` : '';
+  const { mode, system, release, seed, limitS, without, night, until } = request;
+  const limit = Number.isFinite(limitS) ? `-${limitS}s` : '';
+  // A campaign that ended early says nothing about other bugs.
+  const end = until ? `-until-${until.map(({ name }) => name.slice(system.length + 1)).join('-')}` : '';
   const folder = join(
     results,
-    `${mode}-${system}-${release}-seed-${seed}${limit}${without ? `-without-${without}` : ''}${night ? `-${night.name}` : ''}`,
+    `${mode}-${system}-${release}-seed-${seed}${limit}${end}${without ? `-without-${without}` : ''}${night ? `-${night.name}` : ''}`,
   );
   const file = join(folder, TIMES_FILE);
   if (!existsSync(file)) {
@@ -94,7 +98,7 @@ async function build({ system, release, checkout }: CampaignRequest, folder: str
 }
 
 async function perform(
-  { mode, system, release, seed, limitS, without, checkout, night, isEnough }: CampaignRequest,
+  { mode, system, release, seed, limitS, without, checkout, night, until }: CampaignRequest,
   folder: string,
 ): Promise<Times> {
   const own =
@@ -110,6 +114,7 @@ async function perform(
   const isRunning = (): boolean => assay.exitCode === null && assay.signalCode === null;
   const times: Times = { cpuS: 0, reportedS: {} };
   const seen = new Set<string>();
+  const isEnough = until && allShown(until);
   let hasEnough = false;
   while (isRunning() && !hasEnough && (night || times.cpuS < limitS)) {
     await delay(POLL_MS);

@@ -1,7 +1,6 @@
 import { isLogLineSign, signOfFunction } from '../../../src/campaign/unusual/signs.js';
 import { groupBy } from '../../../src/core/kernel/maps.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
-import type { RunFolder } from '../../../src/results/store/results.js';
 import type { SourceTally } from '../../../src/results/store/sources.js';
 import { countRuns } from '../../../src/results/verdict/tally.js';
 import type { Bug } from './bug.js';
@@ -21,16 +20,6 @@ export async function scoreOf(bug: Bug, { record, reports }: Omit<MeasuredCampai
   for (const { run, cpuS } of reports)
     if ((await violationsIn(run)).some(bug.isShownBy)) return { reportedS: cpuS, triggers };
   return { reportedS: undefined, triggers };
-}
-
-/** Returns a function that takes one run after the other, and says whether those have shown all these bugs. */
-export function allShown(bugs: readonly Bug[]): (run: RunFolder) => Promise<boolean> {
-  let left = bugs;
-  return async (run) => {
-    const violations = await violationsIn(run);
-    left = left.filter((bug) => !violations.some(bug.isShownBy));
-    return left.length === 0;
-  };
 }
 
 /** A lower bound: a campaign counts nothing of unknown runs, and nothing after a run's first violation. */

@@ -7,16 +7,10 @@ import { emptyTally } from '../../../src/campaign/unusual/tally.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { sumOfSources } from '../../../src/results/store/sources.js';
+import { allShown } from '../../bench/released/all-shown.js';
 import type { Bug } from '../../bench/released/bug.js';
 import { choose } from '../../bench/released/choice.js';
-import {
-  allShown,
-  describeTotal,
-  episodesOf,
-  scoreOf,
-  tableOfSources,
-  triggersIn,
-} from '../../bench/released/score.js';
+import { describeTotal, episodesOf, scoreOf, tableOfSources, triggersIn } from '../../bench/released/score.js';
 import { wasLogged } from '../../bench/released/violations.js';
 import { quickAssay } from '../../support/quick-assay.js';
 
