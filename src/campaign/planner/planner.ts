@@ -124,7 +124,7 @@ export class Planner {
     return { ...this.unitOf(turn), isReady };
   }
 
-  /** A required run is made whole, even if the search has given up, and changes none of the drawn runs. */
+  /** A required run is made whole, even if the search has given up, and the sources of drawn runs learn nothing from it. */
   private requiredUnit(required: Requirement): WorkUnit {
     return {
       propose: proposeOneRun(() => this.firstOf((source) => source.meet?.(required))),

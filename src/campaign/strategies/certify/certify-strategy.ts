@@ -18,7 +18,7 @@ import type { TimeBudget } from '../../runs/time-budget.js';
 import { CERTIFICATION_RULES } from './conclude-campaign.js';
 import { EpisodeProgress } from './episode-progress.js';
 import { CertificationForecast } from './forecast.js';
-import { isVariedRun, type ListedRun, type PlannedCampaign } from './plan-campaign.js';
+import { isVariedRun, type PlannedCampaign, type TitledRun } from './plan-campaign.js';
 import { Planners } from './planners.js';
 import { FAULT_PAIRS_LABEL, restartsTooSlowly } from './server-runs.js';
 import { StoppingRule } from './stopping-rule.js';
@@ -30,7 +30,7 @@ export class CertifyStrategy implements Strategy {
   readonly forecast: CertificationForecast;
   readonly ahead: number;
   /** The runs of this shard. */
-  private readonly own: readonly ListedRun[];
+  private readonly own: readonly TitledRun[];
   private readonly planners: Planners;
   private readonly episodes: EpisodeProgress | undefined;
 
@@ -48,7 +48,7 @@ export class CertifyStrategy implements Strategy {
     record.budget = budgetMs === undefined ? undefined : { limitMs: budgetMs, leftOut: [] };
     const made = finishedRunTitles(record);
     const open = this.own.filter(({ title }) => !made.has(title));
-    this.planners = new Planners(record, planned, environment, open.some(isVariedRun));
+    this.planners = new Planners(record, planned, environment);
     this.episodes = needs && planned.drawer && new EpisodeProgress(record, needs, planned.drawer, budget);
     this.stoppingRule = new StoppingRule(record, planned, this.own, this.episodes, environment);
     this.forecast = new CertificationForecast(atCurrentPace(open, record), record, jobs);
@@ -61,7 +61,7 @@ export class CertifyStrategy implements Strategy {
         yield gap;
         continue;
       }
-      const planner = await this.planners.of(gap.backend);
+      const planner = await this.planners.filling(gap);
       const turn = yield* planner.turn(gap.wanted, peek);
       if (turn) yield this.recorded(gap.track(turn));
       else gap.giveUp?.();
@@ -132,8 +132,8 @@ export class CertifyStrategy implements Strategy {
 }
 
 /** Gives the runs as the record's calibration scales them. They are scaled again only if that has changed. */
-function atCurrentPace(runs: readonly ListedRun[], record: CampaignRecord): () => readonly ListedRun[] {
-  let paced: { readonly by: unknown; readonly runs: ListedRun[] } | undefined;
+function atCurrentPace(runs: readonly TitledRun[], record: CampaignRecord): () => readonly TitledRun[] {
+  let paced: { readonly by: unknown; readonly runs: TitledRun[] } | undefined;
   return () => {
     const by = record.calibration;
     if (!paced || paced.by !== by) paced = { by, runs: runs.map((run) => (isVariedRun(run) ? run : atPace(run, by))) };

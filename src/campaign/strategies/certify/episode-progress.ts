@@ -6,7 +6,7 @@ import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { leftOutScenario } from '../../drawing/one-scenario.js';
 import { usersScenariosOf } from '../../drawing/users-plugins.js';
-import type { WorkUnit } from '../../loop/strategy.js';
+import { proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
 import { overlapForFewRuns } from '../../planner/run-overlap.js';
 import {
   estimateEpisodeCount,
@@ -184,7 +184,7 @@ export class EpisodeProgress {
     const { record, running, ended } = this;
     return {
       ...turn,
-      propose: async () => {
+      propose: proposeOneRun(async () => {
         const proposed = (await turn.propose()) as RunRequest;
         const { options, judgesService } = asChosen(proposed.options, this.drawer);
         const episodes = episodesOf(options);
@@ -192,7 +192,7 @@ export class EpisodeProgress {
         this.begun.episodes += episodes;
         this.begun.cost += episodes * this.costOf(proposed);
         return { ...proposed, title, options, keeps: 'always', ...(!judgesService && { judgesService }) };
-      },
+      }),
       leaveOut: () => {
         running.delete(title);
         this.isOver = true;

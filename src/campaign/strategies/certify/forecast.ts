@@ -55,7 +55,7 @@ interface Sample {
   readonly wallMs?: number;
 }
 
-/** A run that has begun, or one that is still to be drawn. */
+/** A planned run, or a randomized one that is not drawn yet. */
 type ForecastRun = RunRequest | (Pick<RandomizedRun, 'title' | 'options' | 'keeps'> & { readonly alone?: never });
 
 /** Estimates how long the planned runs of a certification will take, from the calibration and from the runs so far. */

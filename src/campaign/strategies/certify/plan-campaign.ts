@@ -48,7 +48,7 @@ import { serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.
 import { isTrimmed, trimPlannedRuns, withRateCap } from './trim-quick.js';
 
 /** A run that the plan lists by its title. */
-export type ListedRun = RequiredRun | RandomizedRun;
+export type TitledRun = RequiredRun | RandomizedRun;
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
 export function isVariedRun<Run extends Pick<RunRequest, 'keeps'>>(
@@ -72,7 +72,7 @@ export interface PlannedCampaign {
   /** The runs whose workloads and faults are fixed. */
   readonly steps: readonly RequiredRun[];
   /** Those and the randomized runs, in the order in which shards divide them. */
-  readonly runs: readonly ListedRun[];
+  readonly runs: readonly TitledRun[];
   readonly faults: CampaignPlan['faults'];
   /** Draws the episodes or the randomized runs. Undefined if there are neither. */
   readonly drawer: RandomizedPlan['drawer'];
@@ -170,7 +170,7 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system, usualRuns);
   const words = wordsOf(system, systemOptions);
-  const placeOf = (run: ListedRun) => options.backends.indexOf(run.options.backend);
+  const placeOf = (run: TitledRun) => options.backends.indexOf(run.options.backend);
   const runs = [...steps, ...randomized.runs].sort((one, other) => placeOf(one) - placeOf(other));
   const { drawer } = randomized;
   return { options, command, words, catalogue, usersPlugins, steps, runs, faults, drawer, needs, leftOut };

@@ -9,20 +9,29 @@ import { REAL_TIME_OVERLAP } from '../../planner/run-overlap.js';
 import type { HuntContext } from '../../planner/source.js';
 import { certifiedScenarios } from '../../planner/sources/certified-scenarios.js';
 import { drawerFor } from './drawn-runs.js';
+import type { Gap } from './gap.js';
 import type { PlannedCampaign } from './plan-campaign.js';
 import { userOverridesIn } from './server-steps.js';
 
 /** The planner of each backend. It is set up for its first run, because that may load or measure a program. */
 export class Planners {
   private readonly byBackend = new Map<string, Planner>();
+  private ofRandomizedRuns: Planner | undefined;
 
-  /** @param drawsRuns whether any randomized run is still to be made */
   constructor(
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
     private readonly environment: HuntContext['environment'],
-    private readonly drawsRuns: boolean,
   ) {}
+
+  /** Only a randomized run waits until guests are measured, so that a budget is not spent on that before it is needed. */
+  async filling({ backend, wanted }: Gap): Promise<Planner> {
+    const { drawer, needs } = this.planned;
+    const isDrawn = !('kind' in wanted) || wanted.kind === 'scenario';
+    if (!isDrawn || needs || !drawer) return await this.of(backend);
+    this.ofRandomizedRuns ??= await this.withRandomizedRuns(drawer);
+    return this.ofRandomizedRuns;
+  }
 
   async of(backend: string): Promise<Planner> {
     const planner = this.byBackend.get(backend) ?? (await this.setUp(backend));
@@ -33,7 +42,6 @@ export class Planners {
   private setUp(backend: string): Planner | Promise<Planner> {
     const { drawer, needs, options, catalogue } = this.planned;
     if (drawer?.target.backend === backend && needs) return this.withEpisodes(drawer);
-    if (drawer?.target.backend === backend && this.drawsRuns) return this.withRandomizedRuns(drawer);
     const hunt = this.searchWith(drawerFor(options, backend, catalogue));
     // Nothing is drawn here. Of the required runs, only those on real servers depend on the cluster's pace.
     const cluster: HuntedCluster =

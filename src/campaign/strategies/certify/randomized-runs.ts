@@ -7,7 +7,7 @@ import { workloadsFor } from '../../../run/plan/plan-run.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { drawWhole, leftOutScenario, unplayableScenarios } from '../../drawing/one-scenario.js';
 import { usersScenariosOf } from '../../drawing/users-plugins.js';
-import type { WorkUnit } from '../../loop/strategy.js';
+import { proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
 import type { Requirement } from '../../planner/requirement.js';
 import type { Turn } from '../../planner/source.js';
 import type { RunRequest } from '../../runs/run-request.js';
@@ -84,7 +84,7 @@ export function asRandomized(turn: WorkUnit, { title }: RandomizedRun, drawer: R
     // A measuring run that has failed must be made as it was.
     return { ...run, ...(!run.measures && asChosen(run.options, drawer)), title };
   };
-  return { ...turn, propose };
+  return { ...turn, propose: proposeOneRun(propose) };
 }
 
 /** Describes what the varied runs without a violation covered. Only runs with enough evidence count toward that. */

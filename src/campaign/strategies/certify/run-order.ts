@@ -2,18 +2,18 @@ import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { WorkUnit } from '../../loop/strategy.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import { seedOf } from './campaign-step.js';
-import { isVariedRun, type ListedRun } from './plan-campaign.js';
+import { isVariedRun, type TitledRun } from './plan-campaign.js';
 import { VARIED_RUN_COUNTS } from './profiles.js';
 
 /**
  * Varied runs go first, because they find the most bugs soonest. With a budget, only some go first. Then comes every
  * combination once, shuffled, and then further seeds. So even a small budget tries many workloads, nemeses and backends.
  */
-export function inOrder(runs: readonly ListedRun[], seed: number, hasBudget: boolean): ListedRun[] {
+export function inOrder(runs: readonly TitledRun[], seed: number, hasBudget: boolean): TitledRun[] {
   const varied = runs.filter(isVariedRun);
   if (!hasBudget) return [...new Set([...varied, ...runs])];
-  const rank = ({ title }: ListedRun) => seedOf(title, { seed });
-  const round = (run: ListedRun) => (isVariedRun(run) ? 1 : run.repetition);
+  const rank = ({ title }: TitledRun) => seedOf(title, { seed });
+  const round = (run: TitledRun) => (isVariedRun(run) ? 1 : run.repetition);
   const broadFirst = runs.toSorted((left, right) => round(left) - round(right) || rank(left) - rank(right));
   return [...new Set([...varied.slice(0, VARIED_RUN_COUNTS.quick), ...broadFirst])];
 }
@@ -28,11 +28,11 @@ export class BackgroundLane {
   constructor(private readonly environment: CampaignEnvironment) {}
 
   /** The runs in their order, but with one on servers moved forward whenever the lane is free. */
-  *among(runs: readonly ListedRun[]): Generator<[run: ListedRun, isInBackground: boolean]> {
+  *among(runs: readonly TitledRun[]): Generator<[run: TitledRun, isInBackground: boolean]> {
     const { jobs = 1, failFast, budgetMs, catalogue } = this.environment;
     const overlaps = jobs > 1 && !failFast && budgetMs === undefined;
     const waiting = overlaps ? runs.filter((run) => !isVariedRun(run) && run.paced && !run.alone) : [];
-    const begun = new Set<ListedRun>();
+    const begun = new Set<TitledRun>();
     for (const run of runs) {
       const isSimulated = traitsOf(run.options.backend, catalogue).virtualTime;
       const next = isSimulated && !this.isBusy ? waiting.find((each) => !begun.has(each)) : undefined;

@@ -14,7 +14,7 @@ import type { EpisodeProgress } from './episode-progress.js';
 import type { Gap } from './gap.js';
 import { hasNewViolation } from './needs.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
-import { isVariedRun, type ListedRun, type PlannedCampaign } from './plan-campaign.js';
+import { isVariedRun, type PlannedCampaign, type TitledRun } from './plan-campaign.js';
 import type { Planners } from './planners.js';
 import { asRandomized } from './randomized-runs.js';
 import { BackgroundLane, inOrder } from './run-order.js';
@@ -33,7 +33,7 @@ export class StoppingRule {
   constructor(
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
-    private readonly own: readonly ListedRun[],
+    private readonly own: readonly TitledRun[],
     private readonly episodes: EpisodeProgress | undefined,
     private readonly environment: CampaignEnvironment,
   ) {}
