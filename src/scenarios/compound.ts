@@ -122,7 +122,7 @@ const STEPS: Readonly<Record<string, Steps>> = {
     ],
     3,
   ),
-  // A later election would hide a leader that still waits for its successor. A node that was down starts none as it returns.
+  // A later election would hide a leader that still waits for its successor. A node that was down starts no election when it returns.
   'a failed transfer of leadership': ['down', 'isolated'].flatMap((to) =>
     scenario({ nodes: 3 }, [transfer({ to }, SOON)]),
   ),

@@ -73,6 +73,7 @@ export const TIES_WITH_LEARNER: readonly Steps[] = [
   [
     LEARNER,
     kill({ target: 'all', after: 'fault' }, { lastsMs: [1, 20], pausesMs: [100, 200] }),
+    // A run takes each object only once.
     TIE,
     { ...TIE },
     { ...TIE },

@@ -83,7 +83,7 @@ export function triesOf({ tried, build }: Pick<HuntMemory, 'tried' | 'build'>, n
   return Math.max(AFTER_CHANGE.least, times * AFTER_CHANGE.factor ** Math.max(0, build - triedBuild));
 }
 
-/** Whether something with this many tries is due as if it had none. Tries on much older code fade to that. */
+/** Whether the tries round to zero, as those on much older code do. */
 export function isUntried(tries = 0): boolean {
   return Math.round(tries) === 0;
 }

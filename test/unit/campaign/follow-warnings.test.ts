@@ -31,7 +31,7 @@ it('an error is followed once, and all errors take turns with the warnings as on
   expect(chosen(0, tried, [old, fresh, warning])).toBe(warning);
 });
 
-it('an error is followed only if its whole continuation fits into the smaller share, and a warning whatever it costs', () => {
+it('an error is followed only if repeating its run fits into the smaller share, and a warning whatever it costs', () => {
   const [cheap, costly, warning] = [lead('error', 3, 'early'), lead('error', 4, 'late'), lead('BecomeLeader', 90)];
   expect(chosen(2, {}, [cheap])).toBe(cheap);
   expect(chosen(2, {}, [costly])).toBeUndefined();

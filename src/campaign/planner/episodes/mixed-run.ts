@@ -77,10 +77,11 @@ export class MixedRun {
       .filter((each) => each !== main)
       .sort((left, right) => rankOf(left) - rankOf(right));
     const workload = OTHER_WORKLOAD[turn % OTHER_WORKLOAD.length] ? other : main;
-    // A scenario may have asked for another size than the one that was due. Half a run is added, so that the commonest size,
-    // which is the cheapest, comes first.
+    // A scenario may have asked for another size than the one that was due. The first shard adds half a run to each size, so
+    // that it begins with the commonest, which is the cheapest.
+    const added = offset === 0 ? 0.5 : 0;
     const shareUsed = (size: number): number =>
-      (0.5 + (sources.tried[nameOfSize(size)] ?? 0)) / sizes.filter((each) => each === size).length;
+      (added + (sources.tried[nameOfSize(size)] ?? 0)) / sizes.filter((each) => each === size).length;
     const inTurn = [...sizes.slice(offset % sizes.length), ...sizes];
     const [nodes = plain.nodes] = inTurn.sort((left, right) => shareUsed(left) - shareUsed(right));
     this.outline = { nodes, workload };

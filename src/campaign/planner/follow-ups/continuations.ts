@@ -62,7 +62,9 @@ export async function followable(
         return mayCut && mayAll('unsynced');
       case 'crashing-all': {
         const kind = crashOf(warned)?.fault.kind;
-        return (kind === 'kill' || kind === 'power') && mayAll(kind);
+        // The continuation may also copy a kill to each node.
+        const hasKill = warned.run.schedule.faults.some(({ fault }) => fault.kind === 'kill');
+        return (kind === 'kill' || kind === 'power') && (await mayAll(kind)) && (!hasKill || mayAll('kill'));
       }
       case 'reading':
         return warned.node !== undefined && readsOf(warned).length > 0 && mayAll('kill');

@@ -15,7 +15,7 @@ export const WARNINGS_SOURCE = 'warnings';
  */
 const SHARES = { fresh: 0.3, triesOfKind: 6, stale: 0.05 } as const;
 
-/** Correct servers log an unusual error in most runs. So this kind of lead gets the smaller share, and must fit into it beforehand. */
+/** Correct servers log an unusual error in most runs. So one is followed only if its estimated cost fits into the smaller share. */
 const WEAK_KIND = 'error';
 
 /** Continues runs from the steps at which their checks have warned. */

@@ -47,7 +47,7 @@ export function crashingAll(warned: RunWithWarning, electionMs: number): Schedul
   return continued(warned, [...before, ...crashes], msFromUs(atUs) + AFTER_CRASH * electionMs);
 }
 
-/** The crash of one node, once for each of these. Only that node knows how often it had made the operation before. */
+/** Copies a node's crash to each node. Only the original node keeps its count of earlier operations. */
 function atEach(nodes: readonly NodeId[], { fromUs, untilUs, nemesis, fault, at }: ScheduledFault): ScheduledFault[] {
   return nodes.map((node) => ({
     fromUs,

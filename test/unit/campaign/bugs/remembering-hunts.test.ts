@@ -270,7 +270,7 @@ describe('nights of a server', () => {
     [4, 1],
   ])('follow a warning again after %i new builds, and an error %i times', async (build, errors) => {
     const run = { ...(first().runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
-    const step = { run, nodes: ['n1', 'n2', 'n3'], node: 'n2', atUs: 1500 };
+    const step = { run, nodes: ['n1', 'n2', 'n3'], node: 'n2', atUs: 500 };
     const tried: HuntMemory['tried'] = { ...memories[0]?.tried, AdvanceCommitIndex: [1, 0], 'error: lost': [1, 0] };
     const triesAfter = async (warning: { kind: string; sign?: string }) =>
       (await (await afterFirst({ build, tried })).night({ runs: 3, observed: { warned: [{ ...step, ...warning }] } }))
