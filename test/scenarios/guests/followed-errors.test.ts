@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import { continuationOf, followable } from '../../../src/campaign/planner/follow-ups/continuations.js';
-import type { FollowUpName } from '../../../src/campaign/runs/run-summary.js';
+import type { FollowUpName, RunWithWarning } from '../../../src/campaign/runs/run-summary.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { Value } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -117,4 +117,18 @@ it.each(['reading', 'crashing-all'] as const)('%s finds nothing in a cluster tha
 
 it('an error gets no follow-up if the user allows no crash', async () => {
   expect(await followed('reading', { ...ROT, loses: () => false, without: ['kill'] })).toBeUndefined();
+});
+
+it('a power failure is not repeated at every node after a kill, if the user allows no such kill', async () => {
+  const cluster = { system: 'raft', backend: 'sim', nodes: 3, systemOptions: {} };
+  const options = runOptions({ ...cluster, seed: 1 });
+  const crash = (kind: string) => ({ fromUs: 1, fault: { kind, nodes: ['n2'] }, at: { node: 'n2' } });
+  const isFollowed = async (kinds: string[], without: string[]) => {
+    const possible = await new RunDrawer({ ...cluster, without }, await loadCatalogue(undefined)).possible();
+    const warned = { run: { schedule: { faults: kinds.map(crash) } }, node: 'n2', atUs: 2, followUp: 'crashing-all' };
+    return (await followable([warned as RunWithWarning], options, possible)).length > 0;
+  };
+  expect(await isFollowed(['kill', 'power'], [])).toBe(true);
+  expect(await isFollowed(['power'], ['kill'])).toBe(true);
+  expect(await isFollowed(['kill', 'power'], ['kill'])).toBe(false);
 });
