@@ -103,9 +103,10 @@ describe('with slow guests', () => {
     const { record } = await hunt(GUESTS, environment, table);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
     expect(record.failures).toBeUndefined();
-    const drawn = await slowNodes(7, { budgetMs: undefined, runs: 1 });
+    const drawn = await slowNodes(7, { budgetMs: undefined, runs: 4 });
     await hunt(GUESTS, drawn.environment, table);
-    const wholeMs = drawn.runs[0]?.wallMs ?? 0;
+    // The cost of a run depends on its faults, so a single run is no yardstick.
+    const wholeMs = drawn.runs.reduce((sum, { wallMs }) => sum + wallMs, 0) / drawn.runs.length;
     expect(runs[0]?.options.timeLimitMs).toBeLessThan(drawn.runs[0]?.options.timeLimitMs ?? 0);
     expect(runs.filter(({ wallMs }) => wallMs < wholeMs / 2).length).toBeGreaterThan(runs.length / 2);
     expect(runs.length).toBeGreaterThan(BUDGET_MS / wholeMs + 1);
