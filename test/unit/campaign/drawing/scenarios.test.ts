@@ -5,6 +5,7 @@ import { drawNemesis } from '../../../../src/campaign/drawing/draw-steps.js';
 import { withoutUnreachableCues } from '../../../../src/campaign/drawing/fit-nemeses.js';
 import { freshRun } from '../../../../src/campaign/drawing/fresh-run.js';
 import { optionMsOf } from '../../../../src/campaign/drawing/option-space.js';
+import type { RunFeasibility } from '../../../../src/campaign/drawing/possible-runs.js';
 import { tableOf } from '../../../../src/campaign/drawing/scenario-table.js';
 import { drawSwarm, goldenRatioPosition, reweighted } from '../../../../src/campaign/drawing/swarm.js';
 import { EPISODE_SOURCES } from '../../../../src/campaign/planner/episodes/shares.js';
@@ -157,9 +158,10 @@ it('a schedule gets no option that the adapter keeps out of hunts', () => {
   expect(readsOf('etcd-raft')).not.toContain('lease');
 });
 
-it('the faults of episodes follow the timeouts that a run has drawn', async () => {
-  const possible = await new RunDrawer({ system: 'hashicorp-raft', systemOptions: {} }, catalogue).possible();
-  const { target } = possible;
+it('the faults of episodes follow the timeouts that a run has drawn', () => {
+  const { target } = new RunDrawer({ system: 'hashicorp-raft', systemOptions: {} }, catalogue);
+  // A survey of the possible faults would build the library, and their times do not depend on it.
+  const possible = { target } as RunFeasibility;
   const lastsMs = (electionTimeoutMs: string) => {
     const run = { ...target.plain(1), systemOptions: { electionTimeoutMs } };
     return optionMsOf(new EpisodeDrawer({ run }, possible).faultsOf([FORCED_ELECTIONS], 0)[0]?.options.duration);
