@@ -126,7 +126,7 @@ it('a power failure is not repeated at every node after a kill, if the user allo
   const isFollowed = async (kinds: string[], without: string[]) => {
     const possible = await new RunDrawer({ ...cluster, without }, await loadCatalogue(undefined)).possible();
     const warned = { run: { schedule: { faults: kinds.map(crash) } }, node: 'n2', atUs: 2, followUp: 'crashing-all' };
-    return (await followable([warned as RunWithWarning], options, possible)).length > 0;
+    return (await followable([warned as unknown as RunWithWarning], options, possible)).length > 0;
   };
   expect(await isFollowed(['kill', 'power'], [])).toBe(true);
   expect(await isFollowed(['power'], ['kill'])).toBe(true);
