@@ -6,6 +6,11 @@ type Fields = Readonly<Record<string, unknown>>;
 /** The first bytes of hashicorp/raft's requests. */
 const [APPEND_ENTRIES, REQUEST_VOTE, INSTALL_SNAPSHOT, TIMEOUT_NOW, REQUEST_PRE_VOTE] = [0, 1, 2, 3, 4];
 
+/** Whether some bytes begin with a request's type, a map of up to 15 fields, and a short name. */
+export function mayBeginRequest(bytes: Buffer): boolean {
+  return bytes.readUInt8(0) <= REQUEST_PRE_VOTE && (bytes.readUInt16BE(1) & 0xf0e0) === 0x80a0;
+}
+
 /** Whether a request has the header of hashicorp/raft. */
 export function isOfHashicorp(request: Fields): boolean {
   return 'ProtocolVersion' in request;

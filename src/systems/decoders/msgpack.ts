@@ -5,7 +5,7 @@ import type {
   PeerDecoder,
 } from '../../core/contracts/peer-messages.js';
 import { framed, MOST_FRAME_BYTES } from './framed.js';
-import { bytesAfter, hashicorpAnswer, hashicorpRequest, isOfHashicorp } from './hashicorp-raft.js';
+import { bytesAfter, hashicorpAnswer, hashicorpRequest, isOfHashicorp, mayBeginRequest } from './hashicorp-raft.js';
 import { type LengthReader, SHORT_LENGTH, WIDE_LENGTHS } from './json-values.js';
 import { msgpackEnd, msgpackValues } from './msgpack-values.js';
 import { isRecord, namedBody } from './named.js';
@@ -13,20 +13,29 @@ import { isRecord, namedBody } from './named.js';
 /** So many bytes show how the messages are framed: the longest length, and the first byte of a value. */
 const TELLING_BYTES = 9;
 
-/** Reads MessagePack. The first bytes of a connection show whether a length or a type precedes each value. */
+/**
+ * Reads MessagePack. The first bytes of a connection show whether a length or a type precedes each value. A server that
+ * shares its port opens a connection of hashicorp/raft with one byte of its own choice.
+ */
 export const msgpackDecoder: PeerDecoder = () => {
-  const first = { opener: Buffer.alloc(0), listener: Buffer.alloc(0) };
+  const firstRequest = { at: 2, missing: 1 };
   let read: ConnectionReader | undefined;
-  return (bytes, writer) => {
-    if (read) return read(bytes, writer);
-    first[writer] = Buffer.concat([first[writer], bytes]);
-    if (first[writer].length < TELLING_BYTES) return [];
-    read = readerFor(first[writer]);
-    // The other end has written too little for a message of Raft.
-    const other = writer === 'opener' ? 'listener' : 'opener';
-    read(first[other], other);
-    return read(first[writer], writer);
-  };
+  return framed((bytes, writer) => {
+    if (read) return { size: bytes.length, messages: read(bytes, writer) };
+    if (bytes.length < TELLING_BYTES) return undefined;
+    // That byte and the request's type also look like a length, or like the start of an array. Only the fields tell.
+    if (writer === 'opener' && mayBeginRequest(bytes.subarray(1))) {
+      const size = msgpackEnd(bytes, firstRequest);
+      if (bytes.length < size) return { size };
+      const [request] = msgpackValues(bytes.subarray(2, size), { rawStrings: true });
+      if (isRecord(request) && isOfHashicorp(request)) {
+        read = callReader();
+        return { size: 1 };
+      }
+    }
+    read = readerFor(bytes);
+    return { size: bytes.length, messages: read(bytes, writer) };
+  });
 };
 
 function readerFor(start: Buffer): ConnectionReader {

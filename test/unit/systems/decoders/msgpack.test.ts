@@ -55,6 +55,13 @@ describe('the format msgpack', () => {
     expect(read(prefix ? prefixed(bare, prefix) : bare)).toEqual([{ body }, { body: { type: 'VoteReply', term: 3 } }]);
   });
 
+  it('takes neither a length nor the start of an array for the byte of a shared port', () => {
+    const long = { ...body, note: 'x'.repeat(233) };
+    expect(packed(long)).toHaveLength(0x0101);
+    expect(read([['opener', Buffer.concat([Buffer.of(1, 1), packed(long)])]])).toEqual([{ body: long }]);
+    expect(read([['opener', packed([1, body])]])).toEqual([{ body: { list: [1, body] } }]);
+  });
+
   it('pairs the calls of msgpack-rpc', () => {
     const stream: Stream = [
       ['opener', packed([0, 0, 'vote', [{ term: 1 }]], [0, 1, 'vote', [{ term: 2 }]], [2, 'ping', [{ term: 2 }]])],

@@ -75,6 +75,18 @@ describe('the messages of hashicorp/raft', () => {
     expect(new Set(digests(msgpack, 'hashicorp-election')).size).toBe(4);
   });
 
+  it.each(['election', 'snapshot', 'transfer'])('are read behind any byte for a shared port: %s', (name) => {
+    const stream = recorded(`hashicorp-${name}`);
+    const plain = decode(msgpack, stream);
+    const [[, first], ...rest] = stream as [Stream[number], ...Stream];
+    for (let byte = 0; byte < 256; byte++) {
+      const start = Buffer.concat([Buffer.of(byte), first]);
+      const singly = [...start].map((each) => ['opener', Buffer.of(each)] as const);
+      expect(decode(msgpack, [['opener', start], ...rest])).toEqual(plain);
+      expect(decode(msgpack, [...singly, ...rest])).toEqual(plain);
+    }
+  });
+
   it("go on after a snapshot's bytes and after TimeoutNow, and a heartbeat acknowledges no entry", () => {
     const stream = ['snapshot', 'heartbeat', 'transfer'].flatMap((name) => recorded(`hashicorp-${name}`));
     expect(transcript(msgpack, stream).slice(6)).toEqual([
