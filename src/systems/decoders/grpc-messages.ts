@@ -20,11 +20,12 @@ type Reader = (bytes: Buffer, writer: ConnectionEnd) => GrpcMessage[];
 /**
  * Starts to read a gRPC connection, for a decoder that translates the messages itself. It skips unwanted methods.
  *
+ * @param reportsSkipped whether the start of each skipped call is returned too, as a message without bytes
  * @example
  * const read = grpcMessages((method) => method.startsWith('/raft.Peer/'));
  * const reader: ConnectionReader = (bytes, writer) => read(bytes, writer).map((message) => translate(message, writer));
  */
-export function grpcMessages(isWanted: (method: string) => boolean): Reader {
+export function grpcMessages(isWanted: (method: string) => boolean, { reportsSkipped = false } = {}): Reader {
   const readEvents = http2Events();
   const calls = new Map<number, Reader>();
   return (bytes, writer) =>
@@ -32,7 +33,9 @@ export function grpcMessages(isWanted: (method: string) => boolean): Reader {
       if (event.kind === 'data') return calls.get(event.stream)?.(event.bytes, writer) ?? [];
       if (event.kind === 'closed') calls.delete(event.stream);
       const method = event.kind === 'headers' ? event.headers.get(':path') : undefined;
-      if (method !== undefined && isWanted(method)) calls.set(event.stream, callReader(method, event.stream));
+      if (method === undefined) return [];
+      if (isWanted(method)) calls.set(event.stream, callReader(method, event.stream));
+      else if (reportsSkipped) return [{ method, call: event.stream, bytes: Buffer.alloc(0) }];
       return [];
     });
 }

@@ -106,10 +106,11 @@ describe('the format grpc', () => {
     ]);
   });
 
-  it('skips a method that the files lack, and finds no answer in a failed call', async () => {
+  it('reports each call of a method that the files lack, and finds no answer in a failed call', async () => {
     const { answer: _, ...failed } = vote(5);
-    const stream = await written([{ method: 'Other', request: Buffer.from('no gRPC at all') }, failed]);
-    expect(read(stream)).toEqual(votes(5, 3).slice(0, 1));
+    const other = { method: 'Other', request: Buffer.from('no gRPC at all'), answer: Buffer.from('nor this') };
+    const unread = { body: { type: '/test.raft.Peer/Other' } };
+    expect(read(await written([other, failed, other]))).toEqual([unread, votes(5, 3)[0], unread]);
   });
 
   it('inflates gzip, and refuses another compression', async () => {
