@@ -23,7 +23,7 @@ interface Append {
   readonly previous: { readonly prevLogIndex: number; readonly prevLogTerm: number };
   readonly entries: readonly { readonly type: number; readonly data: Buffer }[];
   readonly digest: number;
-  /** In a catch-up since 2.11.5, the term of the sender. Otherwise 0. */
+  /** The term of the last leader that sent this message in a catch-up with 2.11.5 or later. Otherwise 0. */
   readonly leaderTerm: number;
 }
 
@@ -35,6 +35,11 @@ const ID_BYTES = 8;
 const REPLICAS = /^[SC]-R(\d+)/;
 /** Before 2.10.10, a vote names the term that the voter had before the request. */
 const VOTES_WITH_OLD_TERM = /^2\.(\d\.|10\.\d\b)/;
+/**
+ * Since 2.11.5, a leader ends each message of a catch-up with its own term. An older server stores such a message whole,
+ * and later sends it on with that stale term.
+ */
+const NAMES_LEADER_TERM = /^2\.(11\.([5-9]|\d\d+)|(1[2-9]|[2-9]\d)\.\d+)/;
 /** Beyond this number, the inboxes that have gone longest without a request are forgotten. */
 const MOST_INBOXES = 100_000;
 const MOST_UNANSWERED_VOTES = 64;
@@ -90,7 +95,7 @@ class RaftGroups {
     const append = appendOf(payload);
     // The leader may have been elected again since the follower asked.
     const term = Math.max(inbox.term, this.find(`${reply} ${from} ${to}`)?.term ?? 0);
-    const raft = catchUp(append, term);
+    const raft = catchUp(append, term, version);
     if (reply !== undefined) expect('acknowledgements', group, Math.max(term, raft.term));
     return [{ group, raft }];
   }
@@ -172,12 +177,15 @@ function newEntries(append: Append, receiver: string | undefined): Raft {
  * that created them.
  *
  * @param latestTerm that of the sender's last new message
+ * @param version the sender's release
  */
-function catchUp(append: Append, latestTerm: number): Raft {
+function catchUp(append: Append, latestTerm: number, version: string): Raft {
   const { term, leaderTerm, previous, entries, digest } = append;
-  if (isSnapshot(append) && entries[1]?.type === ENTRY.peerState)
+  // A snapshot of an earlier term may be another leader's message, which the sender has stored.
+  if (isSnapshot(append) && entries[1]?.type === ENTRY.peerState && term >= latestTerm)
     return { type: 'InstallSnapshot', term, lastIncludedIndex: previous.prevLogIndex };
-  if (leaderTerm === 0) return { type: 'Other', term: Math.max(term, latestTerm) };
+  if (leaderTerm === 0 || !NAMES_LEADER_TERM.test(version) || isSnapshot(append))
+    return { type: 'Other', term: Math.max(term, latestTerm) };
   return { type: 'AppendEntries', term: leaderTerm, ...previous, entries: [{ term, digest }] };
 }
 

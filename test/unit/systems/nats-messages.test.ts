@@ -103,6 +103,12 @@ describe('the Raft of NATS', () => {
 
   it.each([
     ['2.11.4', [], { type: 'Other', term: 300 }],
+    // An older release sends on the term with which another leader had ended the message.
+    ['2.10.29', [2], { type: 'Other', term: 300 }],
+    ['2.11.4', [2], { type: 'Other', term: 300 }],
+    ['unknown', [2], { type: 'Other', term: 300 }],
+    ['2.11.5', [172, 2], { type: 'AppendEntries', term: 300 }],
+    ['2.11.10', [172, 2], { type: 'AppendEntries', term: 300 }],
     ['2.15.3', [172, 2], { type: 'AppendEntries', term: 300, entries: [{ term: 2 }] }],
   ])("does not take a catch-up of %s for the leadership of the entry's term", (version, leaderTerm, expected) => {
     const { n1, n2 } = cluster(version);
@@ -110,6 +116,20 @@ describe('the Raft of NATS', () => {
     n2('$NRG.R.a $NRG.CR.b', answer(1, 4, 0));
     expect(raftOf(n1('$NRG.CR.b $NRG.R.a', append(2, [COMMAND], ...leaderTerm)))).toMatchObject([expected]);
     expect(raftOf(n2('$NRG.R.a', answer(2, 10, 1)))).toMatchObject([{ term: 300 }]);
+  });
+
+  it("does not take a stored snapshot of an earlier leader for the sender's own", () => {
+    const { n1, n2 } = cluster('2.10.29');
+    n1('$NRG.AE.g $NRG.R.a', append(3, []));
+    n2('$NRG.R.a $NRG.CR.b', answer(1, 4, 0));
+    const snapshot: Entry[] = [
+      [6, Buffer.from('state')],
+      [2, numbers(0)],
+    ];
+    expect([2, 3].flatMap((term) => raftOf(n1('$NRG.CR.b $NRG.R.a', append(term, snapshot))))).toEqual([
+      { type: 'Other', term: 3 },
+      { type: 'InstallSnapshot', term: 3, lastIncludedIndex: 9 },
+    ]);
   });
 
   it.each([
