@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { etcd } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
 import { checkServerLogs } from '../../../src/conformance/server-logs.js';
 import type { MemberChanges } from '../../../src/core/contracts/member-changes.js';
-import etcd from '../../../src/systems/etcd.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 /** The members' ids in the logs. */
