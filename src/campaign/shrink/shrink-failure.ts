@@ -5,6 +5,7 @@ import { recordedFile } from '../../core/reading/recorded-file.js';
 import type { FoundFailure } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import { readEvents } from '../../results/store/event-reader.js';
+import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import { HISTORY_FILE, type ResultsStore, TRACE_FILE } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { Storyteller } from '../../results/story/storyteller.js';
@@ -163,5 +164,5 @@ async function storyOf(
   for (const file of [HISTORY_FILE, TRACE_FILE].map((name) => recordedFile(folder.file(name)))) {
     if (existsSync(file)) for await (const event of readEvents(file)) teller.observe(event);
   }
-  return teller.tell(record.checks);
+  return teller.tell(record.checks, undefined, await readLivenessEvents(folder.path));
 }

@@ -36,6 +36,8 @@ export type QuiescenceStep =
   | LoneRequest
   /** A request that got no answer. `isToMany` is true if the client sent it to other nodes at the same time. */
   | { readonly kind: 'lost'; readonly node: NodeId; readonly request: string; readonly isToMany: boolean }
+  /** Assay sent a request for a transfer or a change of members. `what` continues "n1 is asked to ". */
+  | { readonly kind: 'request'; readonly node: NodeId; readonly what: string }
   /** The leader `node` answered a request to hand its leadership over. */
   | { readonly kind: 'transfer'; readonly node: NodeId; readonly target: NodeId; readonly detail: string }
   /** The leader answered a request to change the members. */

@@ -62,6 +62,7 @@ function eventSchema(): z.ZodType {
       answer: z.object({ type: z.enum(['ok', 'fail', 'info']) }),
     }),
     event('lost', { node, request: z.string(), isToMany: z.boolean() }),
+    event('request', { node, what: z.string() }),
     event('transfer', { node, target: node, detail: z.string() }),
     event('change', { change: z.object({ node }), reply: z.object({ confirmed: z.boolean(), detail: z.string() }) }),
     event('try', { exam: z.enum(QUIET_PERIOD_TESTS) }),

@@ -4,6 +4,7 @@ import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js
 import type { StepTeller } from '../../core/contracts/own-steps.js';
 import { TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import type { CompletionEvent, FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
+import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { isBuiltInStep } from '../../core/history/trace-vocabulary.js';
 import { TraitorTracker } from '../../core/history/traitors.js';
@@ -30,6 +31,7 @@ import { inFewerSteps, SHORT_STORY_STEPS } from './fewer-steps.js';
 import type { GuestStory } from './guest-story.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
+import { restEvents } from './rest-events.js';
 import { type Standstill, StandstillFinder } from './standstill.js';
 import { type StoryEvent, withTopic } from './story-event.js';
 
@@ -87,11 +89,20 @@ export class Storyteller {
    * Returns the story, or undefined if the run did not break the rule.
    *
    * @param witness adds story events that the run's events do not contain
+   * @param later the events of the run's last phase
    */
-  tell(checks: RunRecord['checks'], witness?: Pick<GuestStory, 'tell' | 'evidenceOf'>): string[] | undefined {
+  tell(
+    checks: RunRecord['checks'],
+    witness?: Pick<GuestStory, 'tell' | 'evidenceOf'>,
+    later: readonly LivenessEvent[] = [],
+  ): string[] | undefined {
     const end = findingOf(checks, this.shows);
     if (end === undefined) return undefined;
     const ending = violationEvent(end);
+    // A failure of the last phase is dated at the start of that phase, but follows its requests.
+    const toUs = end.anomaly.waited?.toUs ?? ending.timeUs;
+    const requests = restEvents(later.filter(({ timeUs }) => timeUs <= toUs));
+    const lastRequests = requests.filter(({ timeUs }) => timeUs > ending.timeUs);
     const until = <Event extends { timeUs: number }>(events: readonly Event[]) =>
       events.filter(({ timeUs }) => timeUs <= ending.timeUs).sort((left, right) => left.timeUs - right.timeUs);
     const trace = until(this.trace);
@@ -111,17 +122,21 @@ export class Storyteller {
       ].filter(explains),
       ...(standstill ? [this.laterFaults(standstill, ending.timeUs)] : []),
       ...(steps.length > 0 ? steps : withTopic('leaders', this.leaders())),
+      ...requests,
       ...commandEvents(this.operations, ending.timeUs, wrongOperationOf(end)),
       ...withTopic('operations', this.operationEvents(end)),
       ...[violationEvent(cause)].filter(({ timeUs, text }) => timeUs < ending.timeUs && text !== ending.text),
-    ]);
+    ]).concat(lastRequests);
     // If nothing happened between the invocation of the wrong operation and its end, one step tells both.
     const invocation = events.at(-1)?.invocation;
     const isFolded = invocation !== undefined && invocation.of === wrongOperationOf(end);
     if (isFolded) events.pop();
     const details = isFolded ? ` (${invocation.details})` : '';
     const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
-    const last = sentenceOf({ ...ending, text: `${ending.text}${details}${basis}` });
+    const last = sentenceOf({
+      timeUs: lastRequests.length > 0 ? toUs : ending.timeUs,
+      text: `${ending.text}${details}${basis}`,
+    });
     const told = witness ? inFewerSteps(together(events), SHORT_STORY_STEPS - 1) : together(events);
     // Only a witness sees the disks, but the finding knows what they lost last.
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];

@@ -8,7 +8,7 @@ import { writeSchedule } from '../record/run-folder.js';
 import type { RunContext } from '../run-context.js';
 
 /** Tells how a schedule led to the violation that it shows. */
-export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void {
+export function addStory({ plan, hooks, hasGuests, ownSteps, livenessLog }: RunContext): void {
   const { options, system, systemOptions } = plan;
   const shows = options.schedule?.shows;
   if (!shows) return;
@@ -24,7 +24,7 @@ export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void
   const ofGuests = hasGuests ? new GuestStory() : undefined;
   hooks.add({
     onEvent: (event) => teller.observe(event),
-    recordFields: ({ checks }) => ({ story: teller.tell(checks, ofGuests) }),
+    recordFields: ({ checks }) => ({ story: teller.tell(checks, ofGuests, livenessLog.events) }),
   });
   hooks.add({ ...joinListeners(ofGuests), onPeerMessage: ofGuests?.onPeerMessage });
 }

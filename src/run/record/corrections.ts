@@ -54,6 +54,8 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
   finalRefusals: ({ counts, checks }) =>
     'remove-member' in counts.faults &&
     checks.some(({ reason }) => reason === 'node-not-back' || reason === 'probe-failed'),
+  // It changes only the last phase, which is no part of the events that a replay compares.
+  awaitsCommits: () => false,
 };
 
 /**

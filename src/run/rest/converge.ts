@@ -7,8 +7,9 @@ import type { Operation } from '../../core/history/events.js';
 import { unreachable } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
 import { closeClient } from '../load/client-load.js';
-import type { ObservedCluster } from './observed-cluster.js';
+import { describeChange, type ObservedCluster } from './observed-cluster.js';
 
 /**
  * Client timeouts in virtual time: each time a client gives up, the next one waits twice as long, from `first` up to
@@ -132,9 +133,13 @@ class Asker {
     const { requests, address } = observed.cluster;
     await observed.poll();
     for (const leader of observed.statuses.withRole('leader')) {
-      await observed.inTime(system.changeMembership?.(requests, leader, { change: 'add', node }, address));
+      const ask = (change: MembershipChange) =>
+        observed.request(leader, describeChange(change), () =>
+          system.changeMembership?.(requests, leader, change, address),
+        );
+      await ask({ change: 'add', node });
       const change = { change: 'promote', node } as const;
-      const reply = await observed.inTime(system.changeMembership?.(requests, leader, change, address));
+      const reply = await ask(change);
       if (reply)
         observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
     }

@@ -8,6 +8,7 @@ import type { QuiescenceStep } from '../../core/history/liveness-events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
+import type { MembershipChange } from '../../core/ports/membership.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import { invokeWithTimeout } from '../load/client-load.js';
 
@@ -18,6 +19,11 @@ interface Asking {
   readonly home?: NodeId | undefined;
   /** Whether the result of a successful operation is recorded. It may be large. */
   readonly keepsValue?: boolean;
+}
+
+/** "remove n2" */
+export function describeChange({ change, node, staysJoint }: MembershipChange): string {
+  return `${staysJoint ? 'stay in the joint configuration that removes' : change} ${node}`;
 }
 
 /** The cluster in the run's last phase. Every status and answer that it gives is recorded. */
@@ -43,8 +49,14 @@ export class ObservedCluster {
     return answer;
   }
 
-  /** Limits the wait for an operator's request, because a client library may wait for ever. */
-  inTime(reply: Promise<ProbeResult> | undefined): Promise<ProbeResult> | undefined {
+  /**
+   * Sends an operator's request, and limits the wait, because a client library may wait for ever.
+   *
+   * @param send returns undefined if the system has no such request
+   */
+  request(node: NodeId, what: string, send: () => Promise<ProbeResult> | undefined): Promise<ProbeResult> | undefined {
+    const reply = send();
+    if (reply) this.record({ kind: 'request', node, what });
     const detail = `the adapter did not return within ${formatDuration(OPERATOR_LIMIT_US)}`;
     return reply && withTimeLimit(this.cluster.clock, OPERATOR_LIMIT_US, reply, () => ({ confirmed: false, detail }));
   }

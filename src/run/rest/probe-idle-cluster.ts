@@ -1,7 +1,7 @@
 import type { IdleRequestChecker } from '../../checkers/liveness/rest/idle-requests.js';
 import type { LeaderAgreement } from '../../checkers/liveness/rest/statuses.js';
 import type { Client, ClientContext, System } from '../../core/contracts/system.js';
-import type { Operation } from '../../core/history/events.js';
+import type { NodeStatus, Operation } from '../../core/history/events.js';
 import type { QuietPeriodTest } from '../../core/history/liveness-events.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -9,7 +9,7 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { MembershipChange } from '../../core/ports/membership.js';
 import type { Requests } from '../../core/ports/requests.js';
 import { closeClient } from '../load/client-load.js';
-import type { ObservedCluster } from './observed-cluster.js';
+import { describeChange, type ObservedCluster } from './observed-cluster.js';
 
 /**
  * Polling while the nodes do not agree yet: `inElection` polls within the time of one election, and `most` polls before
@@ -24,6 +24,8 @@ export interface IdleProbeContext {
   readonly system: System;
   readonly observed: ObservedCluster;
   readonly electionMs: number;
+  /** Whether a new leader gets the time to commit before it is asked for a transfer or a change. */
+  readonly awaitsCommits: boolean;
   /** The run's final reads. */
   readonly reads: readonly Operation[];
   /** Some operations of the run. */
@@ -124,19 +126,40 @@ class Examination {
     await Promise.all([
       this.transfer(leader, follower),
       // Sent a little later, so that it arrives during the transfer.
-      observed.sleep(usFromMs(1)).then(() => this.askToChange(leader, { change: 'add', node: follower })),
+      observed.sleep(usFromMs(1)).then(() => this.askToAddMember(leader, follower)),
     ]);
   }
 
   /** Transfers the leadership. Returns whether the target became leader within the time of one election. */
   private async transfer(leader: NodeId, target: NodeId): Promise<boolean> {
+    const reply = await this.askToTransfer(leader, target);
+    this.context.observed.record({ kind: 'transfer', node: leader, target, detail: reply?.detail ?? '' });
+    return this.untilStatus(target, ({ role }) => role === 'leader');
+  }
+
+  /**
+   * Transfers the leadership, sends the reads to the new leader, and waits for its first commit. Until then, it may
+   * refuse or drop an operator's request (Ongaro, "bug in single-server membership changes", raft-dev, 2015-07-10).
+   */
+  private async replaceLeader(leader: NodeId, target: NodeId, reads?: readonly Operation[]): Promise<boolean> {
+    const { observed, awaitsCommits } = this.context;
+    if (awaitsCommits) await observed.poll([leader]);
+    const before = observed.statuses.of(leader).commitIndex ?? Number.POSITIVE_INFINITY;
+    if (!(await this.transfer(leader, target))) return false;
+    if (reads) await this.perform(reads, target);
+    // A higher index does not prove that the leader is ready, so a repeated try waits for the whole time.
+    const isFirstTry = this.judge.problems.length === 0;
+    if (awaitsCommits) await this.untilStatus(target, ({ commitIndex = 0 }) => isFirstTry && commitIndex > before);
+    return true;
+  }
+
+  /** Returns whether the node reported such a status within the time of one election. */
+  private async untilStatus(node: NodeId, isAwaited: (status: NodeStatus) => boolean): Promise<boolean> {
     const { observed, electionMs } = this.context;
     const { clock } = observed.cluster;
-    const reply = await this.askToTransfer(leader, target);
-    observed.record({ kind: 'transfer', node: leader, target, detail: reply?.detail ?? '' });
     for (const untilUs = clock.nowUs() + usFromMs(electionMs); clock.nowUs() < untilUs; ) {
-      await observed.poll([target]);
-      if (observed.statuses.of(target).role === 'leader') return true;
+      await observed.poll([node]);
+      if (isAwaited(observed.statuses.of(node))) return true;
       await observed.sleep(usFromMs(electionMs) / POLLS.most);
     }
     return false;
@@ -151,16 +174,15 @@ class Examination {
     if (reads.length === 0) return;
     await this.perform(reads, leader);
     for (const [index, node] of followers.entries()) {
-      if (this.judge.isFailing || !(await this.transfer(followers[index - 1] ?? leader, node))) return;
-      await this.perform(reads, node);
+      if (this.judge.isFailing || !(await this.replaceLeader(followers[index - 1] ?? leader, node, reads))) return;
     }
   }
 
   /** Asks a new leader, which has had no client request yet, to remove a node and add it again. */
   private async changes({ leader: node, followers: [follower = node] }: LeaderAgreement): Promise<void> {
     const { system, observed } = this.context;
-    await this.askToChange(follower, { change: 'add', node });
-    const hasMoved = system.transferLeadership && (await this.transfer(node, follower));
+    await this.askToAddMember(follower, node);
+    const hasMoved = system.transferLeadership && (await this.replaceLeader(node, follower));
     const [leader, member] = hasMoved ? [follower, node] : [node, follower];
     // Skip the removal if the node must return with an empty disk, because only the backend can wipe it.
     const away: MembershipChange[] = system.returnsEmpty ? [] : [{ change: 'remove', node: member }];
@@ -184,13 +206,22 @@ class Examination {
   private async askToTransfer(node: NodeId, target: NodeId) {
     const { system, observed } = this.context;
     const requests = this.requestsFor(() => `a request to hand the leadership over to ${target}`);
-    return observed.inTime(system.transferLeadership?.(requests, node, target, observed.cluster.address));
+    return observed.request(node, `transfer leadership to ${target}`, () =>
+      system.transferLeadership?.(requests, node, target, observed.cluster.address),
+    );
   }
 
-  private async askToChange(node: NodeId, change: MembershipChange) {
+  /** Sends a request that must change nothing. */
+  private askToAddMember(node: NodeId, member: NodeId) {
+    return this.askToChange(node, { change: 'add', node: member }, `add ${member}, which is a member`);
+  }
+
+  private async askToChange(node: NodeId, change: MembershipChange, what = describeChange(change)) {
     const { system, observed } = this.context;
     const requests = this.requestsFor(() => `a request to ${change.change} ${change.node}`);
-    return observed.inTime(system.changeMembership?.(requests, node, change, observed.cluster.address));
+    return observed.request(node, what, () =>
+      system.changeMembership?.(requests, node, change, observed.cluster.address),
+    );
   }
 
   private async perform(operations: readonly Operation[], home?: NodeId): Promise<void> {

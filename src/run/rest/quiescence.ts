@@ -1,4 +1,5 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
+import { runHas } from '../../core/contracts/revisions.js';
 import type { Operation } from '../../core/history/events.js';
 import type { QuiescenceStep } from '../../core/history/liveness-events.js';
 import { invariant } from '../../core/kernel/errors.js';
@@ -47,7 +48,13 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   // A traitor need not answer a lone request, nor hand over its leadership.
   const isHonest = liveness.health.copied.size === 0;
   if (electionMs !== undefined && reportsLeader(plan) && settled && hasConverged && isHonest) {
-    await probeIdleCluster(loneRequests, { ...common, electionMs, reads, operations: clients.firstOperations });
+    await probeIdleCluster(loneRequests, {
+      ...common,
+      electionMs,
+      awaitsCommits: runHas(options, 'awaitsCommits'),
+      reads,
+      operations: clients.firstOperations,
+    });
   }
   record({ kind: 'rested' });
 }

@@ -6,6 +6,7 @@ import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { REVISION } from '../../../src/run/record/corrections.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { type ChangedLine, withChange } from '../../support/changed-raft.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -65,6 +66,54 @@ const BUGS: readonly (readonly [rule: string, said: RegExp, change: ChangedLine]
     ],
   ],
 ];
+
+const raft = findPlugin('system', 'raft', all.systems) as Required<System>;
+
+const REPLICATES = '    for (const progress of node.progress.values()) this.replicate(progress);';
+/** A new leader sends its no-op only with its first heartbeat. */
+const COMMITS_LATE: ChangedLine = ['replication', REPLICATES, `    if (index !== node.noOpIndex) ${REPLICATES}`];
+
+const REFUSES_UNTIL_COMMITTED: Partial<System> = {
+  async changeMembership(requests, leader, change, address) {
+    const { commitIndex, lastIndex } = await raft.status(requests, leader, [leader], address);
+    if (commitIndex !== lastIndex) return { confirmed: false, detail: `${leader} has not committed in its term` };
+    return raft.changeMembership(requests, leader, change, address);
+  },
+};
+
+const IS_SELF = "    else if (target === node.id) node.reply(id, { type: 'ok' });";
+/** A leader hands over only after 100 ms in office, although it has committed before. */
+const TRANSFERS_LATE: ChangedLine = [
+  'leadership-transfer',
+  IS_SELF,
+  `${IS_SELF} else if (node.nowUs - progress.sinceUs < 100_000) node.reply(id, { type: 'fail', error: 'new' });`,
+];
+
+/** Replays a schedule without faults that was stored for this rule. */
+function replayWith(change: ChangedLine, more: Partial<System>, rule: string, revision: number): Promise<RunRecord> {
+  const schedule = { faults: [], shows: { checker: 'at-rest', rule }, revision };
+  const catalogue = withoutTraceCheckers(withChange(change, more));
+  return run({ system: 'raft', nodes: 3, timeLimitMs: 1000, seed: 1, schedule }, { catalogue });
+}
+
+describe('a new leader at rest', () => {
+  it.for([
+    ['failed-change', COMMITS_LATE, REFUSES_UNTIL_COMMITTED],
+    ['failed-transfer', TRANSFERS_LATE, {}],
+  ] as const)('has time to get ready, except in an older schedule of %s', async ([rule, change, more]) => {
+    const { verdict, checks } = await replayWith(change, more, rule, REVISION);
+    expect([verdict, checks.find(({ checker }) => checker === 'at-rest')?.caveat]).toEqual(['valid', undefined]);
+    expect(firstFailureOf(await replayWith(change, more, rule, 26))).toEqual({ checker: 'at-rest', rule });
+  });
+
+  it('is named in the stories, with the transfer that made it leader', async () => {
+    const { story = [], checks } = await replayWith(COMMITS_LATE, REFUSES_UNTIL_COMMITTED, 'failed-change', 26);
+    const ofChecker = checks.flatMap(({ anomalies }) => anomalies.flatMap((anomaly) => anomaly.story));
+    const asked = /(n\d) to transfer leadership to (n\d)(, then|; at \S+ s,) \2 to (remove|stay in .* removes) \1/;
+    for (const steps of [story, ofChecker]) expect(steps.filter((step) => asked.test(step))).toHaveLength(3);
+    expect(story.at(-1)).toMatch(/has not committed in its term/);
+  });
+});
 
 describe('a cluster at rest', () => {
   it.for(BUGS)('shows %s, which the run under load does not', async ([rule, said, change]) => {

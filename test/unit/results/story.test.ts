@@ -43,6 +43,26 @@ it('the story of a system without traces has the leaders that nodes report, up t
   ]);
 });
 
+it('a story has the requests of the last phase up to the violation, also one that has no answer yet', () => {
+  const anomalies = [{ kind: 'r', title: 'n1 leads alone', story: [], operations: [], toUs: 8e6 }];
+  const story = new Storyteller({ rule: 'r', checker: 'c' }).tell(
+    [{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }],
+    undefined,
+    [
+      { kind: 'request', timeUs: 5e6, node: 'n2', what: 'transfer leadership to n3' },
+      { kind: 'try', timeUs: 6e6, exam: 'changes' },
+      { kind: 'request', timeUs: 6e6, node: 'n3', what: 'transfer leadership to n1' },
+      { kind: 'request', timeUs: 7e6, node: 'n1', what: 'remove n3' },
+      { kind: 'request', timeUs: 9e6, node: 'n1', what: 'add n3' },
+    ],
+  );
+  expect(story).toEqual([
+    '5.000 s: in the idle cluster, Assay asks n2 to transfer leadership to n3.',
+    '6.000 s: in the idle cluster, Assay asks n3 to transfer leadership to n1; at 7.000 s, n1 to remove n3.',
+    '8.000 s: n1 leads alone.',
+  ]);
+});
+
 it.each([
   [{ kind: 'ok', value: 3, node: 'n1' }, 'read x → 3, answered by n1 at 2.000 s'],
   [{ kind: 'fail', error: 'no-leader' }, 'read x, which fails: no-leader'],

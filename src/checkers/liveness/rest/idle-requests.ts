@@ -21,6 +21,8 @@ export interface IdleRequestProblem {
     | 'needless-election'
     | 'failed-change';
   readonly said: string;
+  /** What Assay had asked for in the same try: "n1 to transfer leadership to n2". */
+  readonly requests?: readonly string[];
 }
 
 export interface IdleRequestOptions {
@@ -41,6 +43,7 @@ interface Try {
   transfer?: Extract<QuiescenceEvent, { kind: 'transfer' }> | undefined;
   /** The nodes that did not answer a request that was sent to several nodes. */
   readonly silent: Set<NodeId>;
+  readonly requests: string[];
   unanswered?: IdleRequestProblem;
   found?: IdleRequestProblem | undefined;
 }
@@ -67,7 +70,7 @@ export class IdleRequestChecker {
     if (event.kind === 'try') {
       const [leader] = statuses.withRole('leader');
       const term = leader === undefined ? undefined : statuses.of(leader).term;
-      this.current = { exam: event.exam, leader, term, reads: new Map(), silent: new Set() };
+      this.current = { exam: event.exam, leader, term, reads: new Map(), silent: new Set(), requests: [] };
     } else if (event.kind === 'lost') this.observeLost(event);
     else if (current) this.observeInTry(current, event);
   }
@@ -96,6 +99,7 @@ export class IdleRequestChecker {
 
   private observeInTry(current: Try, event: QuiescenceEvent): void {
     if (event.kind === 'asked') current.found ??= wrongAnswer(current, event);
+    else if (event.kind === 'request' && !this.isFailing) current.requests.push(`${event.node} to ${event.what}`);
     else if (event.kind === 'transfer' && current.exam !== 'changes') current.transfer = event;
     else if (event.kind === 'change' && !event.reply.confirmed)
       current.found ??= { rule: 'failed-change', said: event.reply.detail };
@@ -103,7 +107,7 @@ export class IdleRequestChecker {
       if (this.statuses.of(current.transfer.target).role === 'leader') current.transfer = undefined;
     } else if (event.kind === 'tried') {
       const problem = current.unanswered ?? current.found ?? this.problemAtEnd(current);
-      this.problems = problem ? [...this.problems, problem] : [];
+      this.problems = problem ? [...this.problems, { ...problem, requests: current.requests }] : [];
       if (!problem) this.passed.add(current.exam);
       this.current = undefined;
     }

@@ -130,7 +130,10 @@ function atRest(phase: LastPhaseChecker, tookUs: Micros): CheckResult {
   if (failure) return violated(failure.rule, failure.said, [`${showTime(phase.startUs + tookUs)}: ${failure.said}.`]);
   const [problem] = loneRequests.problems;
   if (problem && loneRequests.isViolated) {
-    const story = loneRequests.problems.map(({ said }, index) => `Try ${index + 1}: ${said}.`);
+    const story = loneRequests.problems.map(({ said, requests = [] }, index) => {
+      const asked = requests.length > 0 ? `Assay asked ${requests.join(', then ')}; ` : '';
+      return `Try ${index + 1}: ${asked}${said}.`;
+    });
     return violated(problem.rule, problem.said, story, ` ${FAILED_TRIES_LIMIT} attempts failed.`);
   }
   if (problem) {

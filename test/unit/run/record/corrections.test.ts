@@ -68,6 +68,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     23: ['steadyHeartbeats', 'leavesKeys'],
     24: ['stopSignals'],
     25: ['confirmsDigests', 'finalRefusals'],
+    27: ['awaitsCommits'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
