@@ -39,10 +39,7 @@ export const BEHAVIOURS = {
   stopSignals: { revision: 24, what: 'the signal of a graceful stop, if an image or a compose file names one' },
   confirmsDigests: { revision: 25, what: 'when a digest in a status is read a second time' },
   finalRefusals: { revision: 25, what: 'what is recorded of a membership change that a leader kept refusing' },
-  awaitsCommits: {
-    revision: 27,
-    what: 'when a new leader of the idle cluster gets its first request from an operator',
-  },
+  awaitsCommits: { revision: 27, what: 'when a new leader at rest is asked for a transfer or a change of members' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;

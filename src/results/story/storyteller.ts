@@ -98,11 +98,10 @@ export class Storyteller {
   ): string[] | undefined {
     const end = findingOf(checks, this.shows);
     if (end === undefined) return undefined;
-    const ending = violationEvent(end);
     // A failure of the last phase is dated at the start of that phase, but follows its requests.
-    const toUs = end.anomaly.waited?.toUs ?? ending.timeUs;
+    const toUs = end.anomaly.waited?.toUs ?? provenAtUs(end.anomaly);
     const requests = restEvents(later.filter(({ timeUs }) => timeUs <= toUs));
-    const lastRequests = requests.filter(({ timeUs }) => timeUs > ending.timeUs);
+    const ending = { ...violationEvent(end), ...(requests.length > 0 && { timeUs: toUs }) };
     const until = <Event extends { timeUs: number }>(events: readonly Event[]) =>
       events.filter(({ timeUs }) => timeUs <= ending.timeUs).sort((left, right) => left.timeUs - right.timeUs);
     const trace = until(this.trace);
@@ -126,17 +125,14 @@ export class Storyteller {
       ...commandEvents(this.operations, ending.timeUs, wrongOperationOf(end)),
       ...withTopic('operations', this.operationEvents(end)),
       ...[violationEvent(cause)].filter(({ timeUs, text }) => timeUs < ending.timeUs && text !== ending.text),
-    ]).concat(lastRequests);
+    ]);
     // If nothing happened between the invocation of the wrong operation and its end, one step tells both.
     const invocation = events.at(-1)?.invocation;
     const isFolded = invocation !== undefined && invocation.of === wrongOperationOf(end);
     if (isFolded) events.pop();
     const details = isFolded ? ` (${invocation.details})` : '';
     const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
-    const last = sentenceOf({
-      timeUs: lastRequests.length > 0 ? toUs : ending.timeUs,
-      text: `${ending.text}${details}${basis}`,
-    });
+    const last = sentenceOf({ ...ending, text: `${ending.text}${details}${basis}` });
     const told = witness ? inFewerSteps(together(events), SHORT_STORY_STEPS - 1) : together(events);
     // Only a witness sees the disks, but the finding knows what they lost last.
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];

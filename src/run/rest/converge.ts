@@ -134,7 +134,9 @@ class Asker {
     await observed.poll();
     for (const leader of observed.statuses.withRole('leader')) {
       const ask = (change: MembershipChange) =>
-        observed.request(leader, describeChange(change), () =>
+        observed.requested(
+          leader,
+          describeChange(change),
           system.changeMembership?.(requests, leader, change, address),
         );
       await ask({ change: 'add', node });

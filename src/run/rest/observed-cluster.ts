@@ -49,13 +49,8 @@ export class ObservedCluster {
     return answer;
   }
 
-  /**
-   * Sends an operator's request, and limits the wait, because a client library may wait for ever.
-   *
-   * @param send returns undefined if the system has no such request
-   */
-  request(node: NodeId, what: string, send: () => Promise<ProbeResult> | undefined): Promise<ProbeResult> | undefined {
-    const reply = send();
+  /** Records an operator's request, and limits the wait for its reply, because a client library may wait for ever. */
+  requested(node: NodeId, what: string, reply: Promise<ProbeResult> | undefined): Promise<ProbeResult> | undefined {
     if (reply) this.record({ kind: 'request', node, what });
     const detail = `the adapter did not return within ${formatDuration(OPERATOR_LIMIT_US)}`;
     return reply && withTimeLimit(this.cluster.clock, OPERATOR_LIMIT_US, reply, () => ({ confirmed: false, detail }));

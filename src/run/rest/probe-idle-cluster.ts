@@ -206,9 +206,8 @@ class Examination {
   private async askToTransfer(node: NodeId, target: NodeId) {
     const { system, observed } = this.context;
     const requests = this.requestsFor(() => `a request to hand the leadership over to ${target}`);
-    return observed.request(node, `transfer leadership to ${target}`, () =>
-      system.transferLeadership?.(requests, node, target, observed.cluster.address),
-    );
+    const reply = system.transferLeadership?.(requests, node, target, observed.cluster.address);
+    return observed.requested(node, `transfer leadership to ${target}`, reply);
   }
 
   /** Sends a request that must change nothing. */
@@ -219,9 +218,7 @@ class Examination {
   private async askToChange(node: NodeId, change: MembershipChange, what = describeChange(change)) {
     const { system, observed } = this.context;
     const requests = this.requestsFor(() => `a request to ${change.change} ${change.node}`);
-    return observed.request(node, what, () =>
-      system.changeMembership?.(requests, node, change, observed.cluster.address),
-    );
+    return observed.requested(node, what, system.changeMembership?.(requests, node, change, observed.cluster.address));
   }
 
   private async perform(operations: readonly Operation[], home?: NodeId): Promise<void> {

@@ -48,13 +48,8 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   // A traitor need not answer a lone request, nor hand over its leadership.
   const isHonest = liveness.health.copied.size === 0;
   if (electionMs !== undefined && reportsLeader(plan) && settled && hasConverged && isHonest) {
-    await probeIdleCluster(loneRequests, {
-      ...common,
-      electionMs,
-      awaitsCommits: runHas(options, 'awaitsCommits'),
-      reads,
-      operations: clients.firstOperations,
-    });
+    const timing = { electionMs, awaitsCommits: runHas(options, 'awaitsCommits') };
+    await probeIdleCluster(loneRequests, { ...common, ...timing, reads, operations: clients.firstOperations });
   }
   record({ kind: 'rested' });
 }
