@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, NOT_TESTED } from '../../core/contracts/checker.js';
 import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
@@ -61,6 +61,8 @@ class RegistrationsChecker extends StepChecker {
   /** Instances that no discovery has missed yet, by service. */
   private readonly present = new Map<string, Set<Instance>>();
   private readonly counts = { registered: 0, renewals: 0, discoveries: 0, ended: 0 };
+  /** Whether a discovery began after an instance of its service had been registered. */
+  private wasLookedFor = false;
 
   override observe(event: RunEvent): void {
     this.calm.observe(event);
@@ -70,13 +72,18 @@ class RegistrationsChecker extends StepChecker {
   conclude(): CheckResult {
     const { registered, discoveries, ended } = this.counts;
     const isTested = registered > 0 && discoveries > 0;
-    return this.result('Wrong registry', this.counts, {
-      verdict: isTested ? 'valid' : 'unknown',
-      ...(!isTested && { reason: 'thin-evidence' }),
-      summary: isTested
-        ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared later`}.`
-        : 'No instance was registered and discovered, so there is nothing to check.',
-    });
+    const untested = !this.wasLookedFor && { [NOT_TESTED]: 'no lookup followed a registration of its service' };
+    return this.result(
+      'Wrong registry',
+      { ...this.counts, ...untested },
+      {
+        verdict: isTested ? 'valid' : 'unknown',
+        ...(!isTested && { reason: 'thin-evidence' }),
+        summary: isTested
+          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared later`}.`
+          : 'No instance was registered and discovered, so there is nothing to check.',
+      },
+    );
   }
 
   protected begin(invoke: InvokeEvent): void {
@@ -145,8 +152,9 @@ class RegistrationsChecker extends StepChecker {
     const names = new Set(found);
     const present = this.present.get(key) ?? [];
     for (const instance of present) {
-      if (names.has(instance.name) || pair.invoke.timeUs <= (instance.registeredUs ?? Number.POSITIVE_INFINITY))
-        continue;
+      if (pair.invoke.timeUs <= (instance.registeredUs ?? Number.POSITIVE_INFINITY)) continue;
+      this.wasLookedFor = true;
+      if (names.has(instance.name)) continue;
       instance.missing = step;
       this.counts.ended++;
       this.present.get(key)?.delete(instance);

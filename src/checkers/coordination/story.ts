@@ -51,7 +51,7 @@ export abstract class StepChecker implements Checker {
   }
 
   /** @param wrong what the summary of a violation begins with: "Wrong locks" */
-  protected result(wrong: string, counts: Record<string, number>, ifNone: Outcome): CheckResult {
+  protected result(wrong: string, counts: CheckResult['facts'], ifNone: Outcome): CheckResult {
     const { anomalies } = this;
     const violations = this.blamed.size;
     const [worst] = anomalies;

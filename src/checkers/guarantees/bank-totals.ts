@@ -5,6 +5,7 @@ import type { Balances } from '../linearizability-checker/index.js';
 import { balancesOf } from '../models/bank-operations.js';
 import { unreadableError } from '../models/event-pairs.js';
 import {
+  areAlike,
   type CheckGuarantee,
   nothingToJudgeResult,
   type Operation,
@@ -60,8 +61,10 @@ export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assu
   }
   if (reads.length === 0) return nothingToJudgeResult('No read of the balances succeeded.');
   const same = `${count(reads.length, 'read')} returned the same total, ${totalOf((before as { balances: Balances }).balances)}`;
+  const isStill = areAlike(before?.read ? reads : [...reads, { answer: before?.balances ?? null }]);
+  const untested = isStill ? 'no read saw a balance change' : undefined;
   if (overdrawn === undefined)
-    return { verdict: 'valid', summary: `${same}, and no balance below zero.`, anomalies: [] };
+    return { verdict: 'valid', summary: `${same}, and no balance below zero.`, anomalies: [], untested };
   const title = `process ${overdrawn.process} read ${bank} with an account below zero: ${showShort(overdrawn.answer)}`;
   if (!assumed) return resultWithAnomaly('overdraft', title, [overdrawn]);
   const wayOut =

@@ -3,6 +3,7 @@ import {
   type CheckerClass,
   type CheckResult,
   markedIn,
+  NOT_TESTED,
   worstVerdict,
 } from '../../core/contracts/checker.js';
 import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
@@ -110,10 +111,15 @@ class GuaranteeChecker implements Checker {
       excused > 0
         ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but dequeues with an unknown outcome can account for the loss.`
         : '';
+    const untested = worst.every((each) => each.untested) && worst[0]?.untested;
     const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
     return {
       ...result,
-      ...(idle.length > 0 && { facts: { ...result.facts, keysNotJudged: idle.length } }),
+      facts: {
+        ...result.facts,
+        ...(idle.length > 0 && { keysNotJudged: idle.length }),
+        ...(untested && { [NOT_TESTED]: untested }),
+      },
       verdict,
       ...(verdict === 'unknown' && found.every((each) => each.idle) && { reason: 'thin-evidence' }),
       ...markedIn(found),

@@ -42,8 +42,11 @@ export const checkBoundedCounter: CheckGuarantee = (operations, context) => {
     return outOfBounds(title, read);
   }
   if (reads.length === 0) return nothingToJudgeResult('No read of a counter succeeded.');
+  const lastUs = (reads.at(-1) as Operation).call;
+  const isDue = additions.some(({ operation }) => returnTimeOf(operation) < lastUs);
   return {
     verdict: 'valid',
+    untested: isDue ? undefined : 'no read followed an acknowledged addition',
     summary: `${count(reads.length, 'read')} returned possible sums of ${count(additions.length, 'addition')}.`,
     anomalies: [],
   };

@@ -42,7 +42,7 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
     }
   }
   const pairs = new Map<string, Seen>();
-  let reads = 0;
+  let [reads, wideReads] = [0, 0];
   for (const operation of operations) {
     if (operation.end !== 'ok') continue;
     const found = stepsOf(operation, operation.answer ?? operation.asked).filter(([f]) => f === 'r');
@@ -57,6 +57,7 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
       }
       states.set(name, isWritten);
     }
+    if ([...states.keys()].filter((name) => writers.has(name)).length > 1) wideReads++;
     const fork = forkOf(pairs, operation, states);
     if (fork === undefined) continue;
     const [first, second] = fork.keys;
@@ -67,7 +68,8 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
   if (reads === 0) return nothingToJudgeResult('No read succeeded.');
   if (reads < 2 || writers.size < 2) return tooFewOperationsResult('a long fork requires two reads and two writes');
   const summary = `${count(reads, 'read')} agree on the order of ${count(writers.size, 'write')}.`;
-  return { verdict: 'valid', summary, anomalies: [] };
+  const untested = wideReads < 2 ? 'a long fork requires two reads of two written keys' : undefined;
+  return { verdict: 'valid', summary, anomalies: [], untested };
 };
 
 /**

@@ -4,6 +4,7 @@ import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
 import { unreadableError } from '../models/event-pairs.js';
 import {
   anomaly,
+  areAlike,
   type CheckGuarantee,
   nothingToJudgeResult,
   type Operation,
@@ -27,7 +28,7 @@ export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }
   if (cycle === undefined) {
     if (reads.length === 1) return tooFewOperationsResult('only one read succeeded');
     const summary = `${count(reads.length, 'read')} fit one order in which no number decreases.`;
-    return { verdict: 'valid', summary, anomalies: [] };
+    return { verdict: 'valid', summary, anomalies: [], untested: whyUntested(reads, order) };
   }
   const reading = cycle.map((index) => reads[index] as Operation);
   const last = reading.reduce((latest, read) => (read.call > latest.call ? read : latest));
@@ -41,6 +42,17 @@ export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }
   );
   return { verdict: 'invalid', summary: `${title}.`, anomalies: [story] };
 };
+
+/** A cycle needs two reads that differ, and a second order of reads: that of a session, of time, or of another number. */
+function whyUntested(reads: readonly Operation[], order: ReadOrder): string | undefined {
+  if (areAlike(reads)) return 'no read saw a number grow';
+  const lastUs = (reads.at(-1) as Operation).call;
+  const isOrdered =
+    (order === 'session' && new Set(reads.map(({ process }) => process)).size < reads.length) ||
+    (order === 'real-time' && reads.some((read) => returnTimeOf(read) < lastUs)) ||
+    reads.some((read) => numbersOf(read).length > 1);
+  return isOrdered ? undefined : 'no read had to follow another';
+}
 
 /**
  * Builds the graph: for each read, the reads that must come after it. To keep it small, an auxiliary node (index

@@ -1,6 +1,7 @@
 import type { Anomaly, MarkedFinding, Verdict } from '../../core/contracts/checker.js';
 import type { Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
+import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { argumentOf, isFinalRead } from '../models/event-pairs.js';
 
@@ -63,6 +64,8 @@ export interface KeyResult {
   /** Set if the verdict is `unknown` only because the object had no operations that the guarantee applies to. */
   readonly idle?: true;
   readonly caveat?: 'not-judged';
+  /** Why the operations of a valid result could not have broken the guarantee. It continues "not checked: ". */
+  readonly untested?: string | undefined;
   /** Missing values that operations with an unknown outcome may have removed. */
   readonly marked?: readonly MarkedFinding[];
 }
@@ -78,6 +81,12 @@ export function tooFewOperationsResult(reason: string): KeyResult {
  */
 export function nothingToJudgeResult(summary: string): KeyResult {
   return { verdict: 'unknown', summary, anomalies: [], idle: true };
+}
+
+/** Whether all these reads have the same answer. */
+export function areAlike(reads: readonly Pick<Operation, 'answer'>[]): boolean {
+  const first = canonicalJson(reads[0]?.answer ?? null);
+  return reads.every(({ answer }) => canonicalJson(answer) === first);
 }
 
 /** The `call` and `return` of the operations that stand for the initial elements of a collection. */

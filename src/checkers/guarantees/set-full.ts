@@ -72,8 +72,13 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
   if (anomalies[0]) return { verdict: 'invalid', summary: `${anomalies[0].title}.`, anomalies };
   if (known.length === 0) return nothingToJudgeResult('No read returned any element, and no add was acknowledged.');
   const found = known.filter(({ seen }) => seen !== undefined).length;
+  const lastUs = reads.at(-1)?.call ?? Number.NEGATIVE_INFINITY;
+  const isDue = known.some(
+    ({ add, firstSeen = add }) => Math.min(returnTimeOf(add), returnTimeOf(firstSeen)) <= lastUs,
+  );
   return {
     verdict: found > 0 ? 'valid' : 'unknown',
+    untested: isDue ? undefined : 'no read followed an acknowledged element',
     summary:
       found > 0
         ? `No element was lost: ${count(reads.length, 'read')} returned ${count(found, 'element')}.`

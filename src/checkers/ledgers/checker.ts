@@ -1,4 +1,4 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, type Checker, type CheckResult, NOT_TESTED } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -36,6 +36,7 @@ class LedgersChecker implements Checker {
   private readonly wrong = new Map<string, Anomaly>();
   private readonly lastCorrect = new Map<string, ReturnedBalances>();
   private readonly counts = { reads: 0, transfers: 0, refused: 0, moved: 0 };
+  private hasCompared = false;
 
   observe(event: RunEvent): void {
     if (event.kind === 'invoke') this.begin(event);
@@ -45,14 +46,16 @@ class LedgersChecker implements Checker {
 
   conclude(): CheckResult {
     const anomalies = worthListing(this.wrong.values(), MAX_ANOMALIES);
-    const { reads } = this.counts;
+    const { reads, transfers } = this.counts;
+    const untested =
+      transfers === 0 ? 'no transfer was acknowledged' : !this.hasCompared && 'the opening balances are unknown';
     const verdict = anomalies.length > 0 ? 'invalid' : reads === 0 ? 'unknown' : 'valid';
     return {
       checker: this.name,
       verdict,
       summary: this.summary(anomalies),
       anomalies,
-      facts: { ledgers: this.ledgers.size, ...this.counts },
+      facts: { ledgers: this.ledgers.size, ...this.counts, ...(untested && { [NOT_TESTED]: untested }) },
     };
   }
 
@@ -96,6 +99,7 @@ class LedgersChecker implements Checker {
     } else this.counts.reads++;
     const balances = balancesOf(value);
     if (balances === undefined || !bounds.isKnown || this.wrong.has(key)) return;
+    this.hasCompared = true;
     const found = { process, key, balances, transfer, certain, call: invoke.timeUs, return: completion.timeUs };
     const anomaly = findViolation(bounds, found, this.lastCorrect.get(key));
     if (anomaly) this.wrong.set(key, anomaly);

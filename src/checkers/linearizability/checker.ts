@@ -1,4 +1,4 @@
-import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, LIKELY_CAUSE, NOT_TESTED } from '../../core/contracts/checker.js';
 import type { Consistency } from '../../core/contracts/consistency.js';
 import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
 import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
@@ -234,6 +234,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         unknownOutcomes: this.unknownOutcomes,
         keys: result.partitions.length,
         statesVisited: result.effort.states,
+        ...(verdict === 'valid' && this.acknowledged === 0 && { [NOT_TESTED]: 'no operation was acknowledged' }),
         ...(repeat?.isLikely && { [EXECUTED_TWICE_FACT]: repeat.update }),
         ...(this.initialValue?.isLikely &&
           this.options.initialUnsaid === undefined && { [LIKELY_CAUSE]: this.initialValue.inRun }),
@@ -317,7 +318,9 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
           : { input, output, call, return: returned, process, end, node };
     this.unjudged?.observe(pair);
     if (isAnswer(pair)) this.answered++;
-    this.wasObserved ||= isAnswer(pair) && !isBlindUpdate(pair);
+    // The model ignores a failure without an output, such as a read of nil.
+    this.wasObserved ||=
+      isAnswer(pair) && (end === 'ok' || output !== undefined) && !isBlindUpdate(pair, input.f, output);
     if (end === 'ok') this.acknowledged++;
     else if (end !== 'fail') this.unknownOutcomes++;
     if (end !== 'fail' || output !== undefined) this.keep(operation);
@@ -514,9 +517,17 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   }
 }
 
-/** Whether the operation is an update whose answer at most repeats its argument. */
-function isBlindUpdate({ invoke, completion }: PairedOperation): boolean {
-  if (!['write', 'put', 'append', 'add', 'enqueue', 'push'].includes(invoke.f)) return false;
+/**
+ * Whether the operation is an update whose answer at most confirms it or repeats its argument.
+ *
+ * @param f the model's name for the operation
+ * @param output what the model takes from the answer
+ */
+function isBlindUpdate({ invoke, completion }: PairedOperation, f: string, output: unknown): boolean {
+  // With `true`, these say that they have changed something.
+  const mayTell = ['add', 'remove', 'delete'].includes(f);
+  if (!mayTell && !['write', 'put', 'append', 'enqueue', 'push'].includes(f)) return false;
+  if (output === undefined || output === null || (output === true && !mayTell)) return true;
   const answer = completion?.value ?? null;
   return answer === null || JSON.stringify(answer) === JSON.stringify(invoke.value);
 }

@@ -1,4 +1,4 @@
-import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, NOT_TESTED, notJudged } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -126,7 +126,10 @@ export class CatchUpChecker implements ProgressRule {
       verdict: 'valid',
       summary,
       anomalies,
-      facts: { commitIndex: goal.commitIndex },
+      facts: {
+        commitIndex: goal.commitIndex,
+        ...(this.standings.size < 2 && { [NOT_TESTED]: 'a single node cannot lag' }),
+      },
     };
     const lag = this.underLoad?.unjudged;
     if (lag === undefined) return valid;

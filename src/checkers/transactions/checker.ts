@@ -1,4 +1,4 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, type Checker, type CheckResult, NOT_TESTED } from '../../core/contracts/checker.js';
 import { isOperation, type RunEvent } from '../../core/history/events.js';
 import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
@@ -66,6 +66,7 @@ class TransactionsChecker implements Checker {
         keys: result.effort.keys,
         unknownOutcomes: this.log.unknownOutcomes,
         edges: result.effort.edges,
+        ...(result.effort.transactions === 1 && { [NOT_TESTED]: 'there was only one transaction' }),
         ...(result.excluded.length > 0 && {
           excluded: result.excluded.map(levelName).join(', '),
           'not excluded': result.notExcluded.map(levelName).join(', ') || 'none',

@@ -305,6 +305,12 @@ export function worstVerdict(verdicts: Iterable<Verdict>): Verdict {
 export const LIKELY_CAUSE = 'likelyCause';
 
 /**
+ * A key of `facts`, for any check: why the run could not have broken the check's property, although nothing contradicts
+ * it. It continues "not checked: " in the property's row.
+ */
+export const NOT_TESTED = 'notTested';
+
+/**
  * A key of `facts`, for a check of the trace: one sentence on whether a user's specification was executed, and if not,
  * what the trace lacks.
  */

@@ -1,4 +1,5 @@
 // Counts what the checks say of each property. Runs, campaigns and shards all add up in the same way.
+import { NOT_TESTED } from '../../core/contracts/checker.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
@@ -62,6 +63,7 @@ function outcomeOf(check: Check, claim: Claim): Pick<Judgement, 'outcome' | 'lac
   if (label === 'not-judged')
     return { outcome: check.isPartial && hasEvidence ? 'partly' : 'unchecked', lacks: reasonOf(check, claim) };
   if (!hasEvidence) return { outcome: 'unchecked', lacks: claim.lacks };
+  if (NOT_TESTED in check.facts) return { outcome: 'unchecked', lacks: String(check.facts[NOT_TESTED]) };
   // A check may stop at its first violation, or judge later steps by a wrong state.
   if (label === 'invalid') return { outcome: 'partly', lacks: 'its check found another violation' };
   if (label === 'warning' && !claim.isBesideWarnings)

@@ -3,6 +3,7 @@ import { CatchUpChecker } from '../../../../src/checkers/liveness/catch-up.js';
 import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
+import { rowsOf } from '../../results/properties/rows.js';
 import { leads, phase } from '../events.js';
 
 /** Times in seconds. */
@@ -108,7 +109,7 @@ it('a node that is not added again is a violation only if it got nothing while n
   expect(kinds(fault(0, 0, 'inject', CUT, true, 2), fault(30, 30, 'heal', CUT, true, 2))).toEqual([]);
 });
 
-describe('with traitors', () => {
+describe('at the end of a run, also with traitors', () => {
   const treason = (...nodes: string[]): Fault => ({ kind: 'byzantine', nodes, behaviour: 'mute', against: [] });
 
   /** The result if the nodes n1, n2, … report these commit indexes throughout the run. */
@@ -128,6 +129,11 @@ describe('with traitors', () => {
       'n4 stayed at commit index 7 with n1 as a traitor and after all other faults were healed, although n2 and n3 had reached 50.';
     expect(judged([50, 50, 50, 7], stays('n1'))).toMatchObject({ verdict: 'invalid', summary });
     expect(judged([50, 50, 50, 7], stays('n1'), fault(1, 1, 'heal', treason('n1'))).verdict).toBe('invalid');
+  });
+
+  it('a single node puts nothing to the test', () => {
+    expect(rowsOf({ checks: [judged([50])] })['Catch-up']).toBe('unchecked: not checked: a single node cannot lag');
+    expect(rowsOf({ checks: [judged([50, 50])] })['Catch-up']).toBe('holds: 1 run');
   });
 
   it('f+1 honest nodes set the goal, even if they are fewer than half of all', () => {
