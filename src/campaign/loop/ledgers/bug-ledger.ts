@@ -189,9 +189,9 @@ export class BugFolderLedger implements RunLedger {
     });
     /** Any other violation in a try counts as one of the campaign's runs would. */
     const conclude = (): void => {
+      const { conclusion, renamed = [] } = replay.result;
       const isOwn = ({ failure }: Occurrence) =>
-        replay.result.conclusion === 'occurs' &&
-        symptomsOf(bug).some((symptom) => matches(symptom, failure, 'no-worse'));
+        conclusion === 'occurs' && [symptomsOf(bug), renamed].flat().some((own) => matches(own, failure, 'no-worse'));
       const shrinksAgain = schedule.isUnshrunk && this.queue;
       for (const { occurrences = [], runId } of invalid)
         this.add(
