@@ -21,6 +21,10 @@ const UNKNOWN_CAUSE = 'an unknown cause';
 /** Functions through which many failures of a program end. */
 const ENDS_FOR_CALLER =
   /(^|[.:_]|[a-z](?=[A-Z]))(assert|abort|panic|fatal|fail|die|crash|terminate|bug|raise|reraise|exit|must|check)(ed|ure|f|ln)?($|[_.A-Z])|^google::|^(log|zap|zapcore|logrus|zerolog|slog)\./i;
+/** Those of them whose names say what has failed, such as `check_applied`. */
+const NAMES_ITS_CHECK = /(assert|must|check)(?!ed|ion|f$)_?(?!fail|err|ok)[a-z]/i;
+/** What a compiler appends to the parts and copies of a function. */
+const COMPILER_SUFFIX = /(\.cold(\.\d+)?|\.(part|isra|constprop|lto_priv|llvm)\.\d+| \[clone .*?\])+$/;
 const ENTRY = /^(main|main\.main|_start|\w+::main)$/;
 
 /** The tags of Erlang's errors, and the errors of Elixir and .NET, which one function can raise in many statements. */
@@ -35,11 +39,13 @@ const MOST_WORDS = 12;
  * Names a crash by its failed condition or its message, and by the innermost function of the program's own code. If the
  * program has said nothing, the stack at its death is the name. The name tells the crash from others, and stays the same
  * when numbers differ or lines shift. If it cannot do both, it tells crashes apart: one accepted bug must not hide another.
+ *
+ * @param withOffsets names a stack as earlier releases did, by the offsets in two of its functions
  */
-export function crashSignatureOf(crash: Crash): string {
+export function crashSignatureOf(crash: Crash, { withOffsets = false } = {}): string {
   const complaint = complaintOf(crash);
-  if (complaint.length > 0) return ofComplaint(complaint, crash);
-  const name = lacksReason(crash) ? ofStack(crash) : panicSignatureOf(withoutHexNumbers(crash));
+  if (complaint.length > 0) return ofComplaint(complaint, crash, withOffsets);
+  const name = lacksReason(crash) ? ofStack(crash, withOffsets) : panicSignatureOf(withoutHexNumbers(crash));
   return name ?? `${UNKNOWN_CAUSE} (${howItEnded(crash)})`;
 }
 
@@ -61,7 +67,7 @@ function complaintOf(crash: Crash): readonly string[] {
   return crash.complaint ?? (lacksReason(crash) && !isBadAccess(crash) ? complaintIn(crash.log) : []);
 }
 
-function ofComplaint(complaint: readonly string[], crash: Crash): string {
+function ofComplaint(complaint: readonly string[], crash: Crash, withOffsets: boolean): string {
   const [first = '', ...rest] = complaint;
   const named = frameNamedIn(first);
   const [caller] = failedCallersOf(crash);
@@ -71,7 +77,10 @@ function ofComplaint(complaint: readonly string[], crash: Crash): string {
     const name = located?.name ?? caller?.name ?? named?.name;
     if (!isStockCondition(condition)) return joined(name, condition);
     const line = located ? `${name}+${located.linesBelow}` : named?.source && `${name}:${named.source.line}`;
-    return joined(line ?? (caller && placeOfCaller(caller)), condition);
+    return joined(
+      line ?? (withOffsets ? caller && placeOfCaller(caller) : nameOfStack(tellingCallersOf(crash))),
+      condition,
+    );
   }
   const frames = rest.flatMap((line) => sourceFrameOf(line) ?? []);
   const words = (frames.length > 0 ? [first] : complaint).map(wordsOf).join('; ');
@@ -92,7 +101,7 @@ function wordsOf(line: string): string {
 }
 
 /** Undefined if no stack tells this crash from the program's others. */
-function ofStack(crash: Crash): string | undefined {
+function ofStack(crash: Crash, withOffsets: boolean): string | undefined {
   const how = howItEnded(crash);
   const printed = ownFramesIn(crash.log);
   if (isBadAccess(crash)) {
@@ -102,14 +111,13 @@ function ofStack(crash: Crash): string | undefined {
     if (caller) return joined(caller.name ?? placeOfCaller(caller), how);
     return printed.length > 0 ? panicSignatureOf(crash) : undefined;
   }
-  const callers = failedCallersOf(crash);
+  const callers = withOffsets ? failedCallersOf(crash) : tellingCallersOf(crash);
   const hasSignal = signalOf(crash) !== undefined || crash.exitCode === undefined;
   // `main` may exit in one statement after any error, and so may a function without a symbol, such as a runtime's.
-  if (callers.some(({ name }) => hasSignal || (name !== undefined && !ENTRY.test(name)))) {
-    // The innermost function may be one more that only ends the process.
-    const [inner, outer] = callers.map(placeOfCaller);
-    return joined(outer ? `${inner} from ${outer}` : inner, how);
-  }
+  const tells = (name: string): boolean =>
+    !ENTRY.test(name) && (withOffsets || !ENDS_FOR_CALLER.test(name) || NAMES_ITS_CHECK.test(name));
+  if (callers.some(({ name }) => hasSignal || (name !== undefined && tells(name))))
+    return joined(withOffsets ? callers.slice(0, 2).map(placeOfCaller).join(' from ') : nameOfStack(callers), how);
   const frame = hasSignal ? printed.find(({ name }) => !ENDS_FOR_CALLER.test(name)) : undefined;
   return frame && (frame === printed[0] && !signalOf(crash) ? panicSignatureOf(crash) : joined(frame.name, how));
 }
@@ -118,6 +126,25 @@ function failedCallersOf({ callers = [] }: Crash): Caller[] {
   const own = callers.filter(isOwnCaller);
   const first = own.findIndex(({ name = '' }) => !ENDS_FOR_CALLER.test(name));
   return first < 0 ? [] : own.slice(first);
+}
+
+/** The program's own functions as its source has them, whether the compiler has inlined or split them. */
+function tellingCallersOf({ callers = [] }: Crash): Caller[] {
+  const own = callers
+    .flatMap((caller) => [...(caller.inlined ?? []).map((name) => ({ ...caller, name })), caller])
+    .map((caller) => (caller.name ? { ...caller, name: caller.name.replace(COMPILER_SUFFIX, '') } : caller))
+    .filter(isOwnCaller);
+  return own.filter(({ name }, at) => name === undefined || name !== own[at - 1]?.name);
+}
+
+/**
+ * `check_applied from apply from main`. A name cannot show whether a function only ends the process, or has found what
+ * is wrong. So this goes on to the second function that does not sound so. Only code without symbols needs an offset.
+ */
+function nameOfStack(callers: readonly Caller[]): string {
+  const second = callers.filter(({ name = '' }) => !ENDS_FOR_CALLER.test(name))[1];
+  const named = second ? callers.slice(0, callers.indexOf(second) + 1) : callers;
+  return named.map((caller) => caller.name ?? placeOfCaller(caller)).join(' from ');
 }
 
 /** `apply+0x2a`. It changes only if that function is compiled differently. */

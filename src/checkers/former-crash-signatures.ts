@@ -43,6 +43,8 @@ export function formerSignaturesOf(crash: Crash): string[] {
   // Its name outside the simulator, and in a build without debug information.
   const plain = [crash, { ...crash, functions: {} }].map((each) => crashSignatureOf({ ...each, callers: [] }));
   full.push(...plain.filter((each) => !isOfUnknownCause(each)));
+  // A stack was named by offsets.
+  full.push(crashSignatureOf(crash, { withOffsets: true }));
   // The simulator used to find a caller in the C library only by its frame pointer.
   if (isBadAccess(crash) && crash.callers?.slice(0, 2).every((each) => !isOwnCaller(each)))
     full.push(signalOf(crash) ?? '');

@@ -33,9 +33,10 @@ const HUNT = 'hunt dies --workload counter --nemesis none --runs 1 --bugs bugs -
 describe.skipIf(await lacksSupervisor())('a crash without a panic', () => {
   it.each([
     ['asserts-1', /^apply: !IS\("asserts-1"\) \|\| updates < 3$/],
-    ['exits-1', /^leave\+0x\w+ from apply\S*\+0x\w+: exit code 1$/],
-    ['exits-2', /^leave\+0x\w+ from commit\S*\+0x\w+: exit code 1$/],
-    ['aborts', /^apply\S*\+0x\w+ from main\+0x\w+: SIGABRT$/],
+    ['exits-1', /^leave from apply: exit code 1$/],
+    ['exits-2', /^leave from commit: exit code 1$/],
+    ['aborts', /^apply from main: SIGABRT$/],
+    ['checks', /^check_committed from commit from main: SIGABRT$/],
     ['faults-2', /^commit: SIGSEGV$/],
     ['returns-1', /^an unknown cause \(exit code 1\)$/],
   ])('that %s is named %s', async (how, name) => {
@@ -60,6 +61,22 @@ describe.skipIf(await lacksSupervisor())('a crash without a panic', () => {
     const project = await withAccepted('asserts-1');
     await project.build('asserts-2');
     expect(await project.assay('replay bugs')).toMatch(/^1: .*updates > 3/);
+  });
+
+  it('stays accepted under a name with offsets, as earlier releases wrote it', async () => {
+    const project = await withAccepted('aborts');
+    const textOf = (...names: string[]) => readFileSync(project.path(...names), 'utf8');
+    const runs = readdirSync(project.path('results')).filter((name) => name.includes('-dies-sim-'));
+    const [former] =
+      /apply\S*\+0x\w+ from main\+0x\w+: SIGABRT/.exec(textOf('results', `${runs[0]}`, 'run.json')) ?? [];
+    expect(former).toBeDefined();
+    for (const file of readdirSync(project.path('bugs'), { recursive: true, encoding: 'utf8' }))
+      if (file.endsWith('.json'))
+        writeFileSync(
+          project.path('bugs', file),
+          textOf('bugs', file).replaceAll('apply from main: SIGABRT', `${former}`),
+        );
+    expect(await project.assay('replay bugs')).toMatch(/^0: .*An older version of Assay named this bug/);
   });
 
   it('covers no crash of another run if it is accepted, and its cause is unknown', async () => {

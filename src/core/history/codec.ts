@@ -71,7 +71,14 @@ const crash = z.object({
   exception: z.array(z.string()).readonly().optional(),
   complaint: z.array(z.string()).readonly().optional(),
   callers: z
-    .array(z.object({ name: z.string().optional(), file: z.string(), offset: z.number() }))
+    .array(
+      z.object({
+        name: z.string().optional(),
+        file: z.string(),
+        offset: z.number(),
+        inlined: z.array(z.string()).readonly().optional(),
+      }),
+    )
     .readonly()
     .optional(),
   functions: z.record(z.string(), z.object({ name: z.string(), linesBelow: z.number().int() })).optional(),

@@ -160,6 +160,8 @@ export interface Caller {
   readonly file: string;
   /** From the start of the function, or else of the file. */
   readonly offset: number;
+  /** The functions that the compiler has inlined there, the innermost first. It needs debug information. */
+  readonly inlined?: readonly string[];
 }
 
 export interface CrashEvent {

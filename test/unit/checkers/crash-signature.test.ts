@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../src/backends/crashes/crash-reports.js';
 import { crashSignatureOf } from '../../../src/checkers/crash-signature.js';
 import { formerSignaturesOf } from '../../../src/checkers/former-crash-signatures.js';
 import { describeCrash } from '../../../src/core/history/crash-words.js';
+import { matches } from '../../../src/results/verdict/matching.js';
 
 it.each([
   [
@@ -249,7 +250,7 @@ it('an error about a peer does not change the name of a crash', () => {
   const callers = () => [{ name: 'apply', file: 'kv', offset: 42 }];
   const end = { kind: 'crashed', reason: 'was killed by SIGABRT', stack: [], callers } as const;
   const { crash } = new CrashReports('n1', { onNote() {} }).ofEnd([{ text, timeUs: 0 }], 0, end, { hasAnswered: true });
-  expect(crashSignatureOf(crash)).toBe('apply+0x2a: SIGABRT');
+  expect(crashSignatureOf(crash)).toBe('apply: SIGABRT');
 });
 
 it('an exit after a report of Erlang keeps the name of its last line as a former one', () => {
@@ -275,13 +276,46 @@ it.each([
   ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'node node::Exit'],
   ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'kv main'],
   ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'stripped ', 'stripped '],
-  ['apply+0x2a from main+0x2a: exit code 1', 'libc.so.6 exit', 'kv die', 'kv apply', 'kv main'],
-  ['main.load+0x2a: exit code 1', 'kv syscall.Exit', 'kv os.Exit', 'kv main.must', 'kv main.load'],
+  ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'kv fatal_error', 'kv main'],
+  ['check_applied from main: exit code 1', 'libc.so.6 exit', 'kv check_applied', 'kv main'],
+  ['apply from main: exit code 1', 'kv apply.part.0.cold', 'kv apply', 'kv main'],
+  ['die from apply from main: exit code 1', 'libc.so.6 exit', 'kv die', 'kv apply', 'kv main'],
+  ['main.must from main.load: exit code 1', 'kv syscall.Exit', 'kv os.Exit', 'kv main.must', 'kv main.load'],
 ])("a silent exit is named %s, by the program's own functions on its stack", (place, ...frames) => {
   const callers = frames
     .map((frame) => frame.split(' '))
     .map(([file = '', name]) => ({ file, offset: 42, ...(name && { name }) }));
   expect(crashSignatureOf({ log: [], exitCode: 1, complaint: [], callers })).toBe(place);
+});
+
+describe('a silent abort', () => {
+  const abortIn = (inner: string, offset: number, complaint: string[] = []) => ({
+    log: ['was killed by SIGABRT'],
+    reason: 'it was killed by SIGABRT',
+    complaint,
+    callers: [
+      { name: 'abort', file: 'libc.so.6', offset: 0xd2 },
+      { name: inner, file: 'dump', offset: 0x1e },
+      { name: 'main', file: 'dump', offset },
+    ],
+  });
+
+  it('has the function that tells it from another, and the same name in the next build', () => {
+    expect(crashSignatureOf(abortIn('check_applied', 0x297))).toBe('check_applied from main: SIGABRT');
+    expect(crashSignatureOf(abortIn('check_applied', 0x2b0))).toBe('check_applied from main: SIGABRT');
+    expect(crashSignatureOf(abortIn('check_committed', 0x297))).toBe('check_committed from main: SIGABRT');
+    expect(crashSignatureOf(abortIn('check_applied', 0x297, ['FAILED assert(0)']))).toBe('check_applied from main: 0');
+  });
+
+  it.each([
+    ['main+0x297: SIGABRT', abortIn('check_applied', 0x297)],
+    ['apply+0x1e from main+0x297: SIGABRT', abortIn('apply', 0x297)],
+    ['main+0x297: 0', abortIn('check_applied', 0x297, ['FAILED assert(0)'])],
+  ])('still matches a failure that was stored as %s', (place, crash) => {
+    const names = { place: crashSignatureOf(crash), formerPlaces: formerSignaturesOf(crash) };
+    const anomaly = { kind: 'panic', title: '', story: [], operations: [], ...names };
+    expect(matches({ rule: 'panic', checker: 'crashes', place }, { checker: 'crashes', anomaly }, 'exact')).toBe(true);
+  });
 });
 
 it.each([

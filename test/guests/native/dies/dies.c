@@ -3,6 +3,7 @@
 //   asserts-1|2  fails its own macro for assertions, prints its recent events, and aborts
 //   exits-1|2    exits without a word, through a function that they share
 //   aborts       aborts without a word
+//   checks       aborts without a word, in a function that is inlined
 //   faults-1|2   dies of SIGSEGV, which a handler raises again
 //   returns-1|2  returns from `main` without a word, the second one update later
 //   watches      does not die, unless a sync takes over 200 ms
@@ -44,7 +45,12 @@ APART void apply(void) {
   if (IS("faults-1")) *nowhere = 1;
 }
 
+static inline void check_committed(void) {
+  if (IS("checks") && updates > 2) abort();
+}
+
 APART void commit(void) {
+  check_committed();
   store_assert(!IS("asserts-2") || updates > 3);
   if (IS("exits-2")) leave();
   if (IS("faults-2")) *nowhere = 1;
