@@ -73,17 +73,14 @@ class RegistrationsChecker extends StepChecker {
     const { registered, discoveries, ended } = this.counts;
     const isTested = registered > 0 && discoveries > 0;
     const untested = !this.wasLookedFor && { [NOT_TESTED]: 'no lookup followed a registration of its service' };
-    return this.result(
-      'Wrong registry',
-      { ...this.counts, ...untested },
-      {
-        verdict: isTested ? 'valid' : 'unknown',
-        ...(!isTested && { reason: 'thin-evidence' }),
-        summary: isTested
-          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared later`}.`
-          : 'No instance was registered and discovered, so there is nothing to check.',
-      },
-    );
+    const facts = { ...this.counts, ...untested };
+    return this.result('Wrong registry', facts, {
+      verdict: isTested ? 'valid' : 'unknown',
+      ...(!isTested && { reason: 'thin-evidence' }),
+      summary: isTested
+        ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared later`}.`
+        : 'No instance was registered and discovered, so there is nothing to check.',
+    });
   }
 
   protected begin(invoke: InvokeEvent): void {

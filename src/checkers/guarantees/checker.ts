@@ -111,15 +111,11 @@ class GuaranteeChecker implements Checker {
       excused > 0
         ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but dequeues with an unknown outcome can account for the loss.`
         : '';
-    const untested = worst.every((each) => each.untested) && worst[0]?.untested;
+    const untested = worst.every((each) => each.untested) && { [NOT_TESTED]: worst[0]?.untested ?? '' };
     const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
     return {
       ...result,
-      facts: {
-        ...result.facts,
-        ...(idle.length > 0 && { keysNotJudged: idle.length }),
-        ...(untested && { [NOT_TESTED]: untested }),
-      },
+      facts: { ...result.facts, ...(idle.length > 0 && { keysNotJudged: idle.length }), ...untested },
       verdict,
       ...(verdict === 'unknown' && found.every((each) => each.idle) && { reason: 'thin-evidence' }),
       ...markedIn(found),

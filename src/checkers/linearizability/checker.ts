@@ -517,12 +517,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   }
 }
 
-/**
- * Whether the operation is an update whose answer at most confirms it or repeats its argument.
- *
- * @param f the model's name for the operation
- * @param output what the model takes from the answer
- */
+/** Whether the answer to an update at most confirms it or repeats its argument. `f` and `output` are the model's. */
 function isBlindUpdate({ invoke, completion }: PairedOperation, f: string, output: unknown): boolean {
   // With `true`, these say that they have changed something.
   const mayTell = ['add', 'remove', 'delete'].includes(f);

@@ -60,6 +60,7 @@ function completionSchema<Kind extends CompletionEvent['kind']>(kind: Kind) {
   });
 }
 
+const texts = z.array(z.string()).readonly();
 const crash = z.object({
   kind: z.literal('crash'),
   timeUs,
@@ -67,18 +68,11 @@ const crash = z.object({
   cause: z.enum(CRASH_CAUSES),
   exitCode: z.number().int().optional(),
   reason: z.string().optional(),
-  log: z.array(z.string()).readonly(),
-  exception: z.array(z.string()).readonly().optional(),
-  complaint: z.array(z.string()).readonly().optional(),
+  log: texts,
+  exception: texts.optional(),
+  complaint: texts.optional(),
   callers: z
-    .array(
-      z.object({
-        name: z.string().optional(),
-        file: z.string(),
-        offset: z.number(),
-        inlined: z.array(z.string()).readonly().optional(),
-      }),
-    )
+    .array(z.object({ name: z.string().optional(), file: z.string(), offset: z.number(), inlined: texts.optional() }))
     .readonly()
     .optional(),
   functions: z.record(z.string(), z.object({ name: z.string(), linesBelow: z.number().int() })).optional(),

@@ -67,12 +67,13 @@ export function readDwarf(elf: Elf, plainRust = false): Dwarf {
   }
 }
 
-/** For each address, the mangled names of the functions that are inlined there, the innermost first. */
-export function inlinedAt(elf: Elf, addresses: readonly number[]): string[][] {
+/** For each offset in the file, the mangled names of the functions that are inlined there, the innermost first. */
+export function inlinedAt(elf: Elf, offsets: readonly number[]): string[][] {
   if ((elf.section('.debug_info')?.size ?? Number.POSITIVE_INFINITY) > MOST_BYTES) return [];
   const { subprograms } = readUnits(sectionsOf(elf));
   const hosts = [...subprograms.values()].filter(({ calls }) => calls.length > 0);
-  return addresses.map((address) => {
+  return offsets.map((offset) => {
+    const address = elf.addressOf(offset) ?? -1;
     const isThere = (entry: Entry): boolean => isInside(rangesOf(entry), address);
     const calls = hosts.find(isThere)?.calls.filter(isThere) ?? [];
     return calls.flatMap((call) => declared(call, subprograms, [], true).name || []).reverse();

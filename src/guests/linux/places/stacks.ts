@@ -41,12 +41,7 @@ function inlinedIn(path: string, frames: readonly StackFrame[]): Record<number, 
   const offsets = frames.map(({ inFile }) => inFile);
   const read = () => {
     const elf = Elf.open(path);
-    const names = elf
-      ? inlinedAt(
-          elf,
-          offsets.map((offset) => elf.addressOf(offset) ?? -1),
-        )
-      : [];
+    const names = elf ? inlinedAt(elf, offsets) : [];
     const plain = demangler(names.flat());
     return Object.fromEntries(offsets.map((offset, at) => [offset, names[at]?.map(plain)]));
   };
