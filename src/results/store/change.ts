@@ -12,6 +12,7 @@ const changedBlockSchema = z.object({
   heading: z.string().optional(),
 });
 
+/** It has no blocks if the diff does not show its changed lines. */
 const changedFileSchema = z.object({ path: z.string(), blocks: z.array(changedBlockSchema) });
 
 /** The change that `hunt --changed-since` names. */
@@ -30,6 +31,8 @@ const changedFunctionSchema = z.object({
   /** As the diff names it. */
   file: z.string(),
   line: natural,
+  /** The `from` of each changed block that lies in it. */
+  blocks: z.array(natural).optional(),
   reach: z.enum(CHANGE_REACHES),
   /** In how many episodes it ran under faults. A run without episodes counts as one. */
   episodes: natural,

@@ -22,7 +22,7 @@ export interface ChangeDescription {
   readonly summary: string;
   /** The functions by how they ran, from the worst. No group is empty. */
   readonly groups: readonly { readonly title: string; readonly functions: readonly ChangedFunction[] }[];
-  /** Names the changed sources in which the program has no changed function. */
+  /** Names the changed sources and lines that are in no function that Assay sees. */
   readonly unmatched?: string | undefined;
 }
 
@@ -35,15 +35,20 @@ export function describeChange({ search, hunt }: CampaignRecord): ChangeDescript
   if (!hunt?.changed)
     return only('Assay saw no functions of these nodes, so it cannot tell whether the changed code ran.');
   const { functions } = hunt.changed;
-  const others = files
-    .map(({ path }) => path)
-    .filter((path) => !OF_TESTS.test(path) && functions.every(({ file }) => file !== path));
-  const named = [
-    ...others.slice(0, MOST_FILES),
-    ...(others.length > MOST_FILES ? [count(others.length - MOST_FILES, 'other file')] : []),
+  const sources = files.filter(({ path }) => !OF_TESTS.test(path));
+  const others: string[] = [];
+  const unplaced = sources.flatMap(({ path, blocks }) => {
+    const own = functions.filter(({ file }) => file === path);
+    if (own.length + blocks.length === 0) return `${path} (the diff lacks its lines)`;
+    if (own.length === 0) others.push(path);
+    const isLeft = (line: number) => own.length > 0 && own.every((each) => each.blocks?.includes(line) === false);
+    return [...new Set(blocks.map(({ from }) => from))].filter(isLeft).map((line) => `${path}:${line}`);
+  });
+  const sentences = [
+    others.length > 0 && `Assay sees no changed function of the program in ${few(others, 'other file')}.`,
+    unplaced.length > 0 && `Assay cannot tell which function has changed at ${few(unplaced, 'other place')}.`,
   ];
-  const unmatched =
-    others.length > 0 ? `Assay sees no changed function of the program in ${enumerated(named)}.` : undefined;
+  const unmatched = sentences.filter(Boolean).join(' ') || undefined;
   if (functions.length === 0) return { ...only(`${change} touches no function that the nodes run.`), unmatched };
   const groups = CHANGE_REACHES.toReversed()
     .map((reach) => ({ title: TITLES[reach], functions: functions.filter((each) => each.reach === reach) }))
@@ -51,6 +56,11 @@ export function describeChange({ search, hunt }: CampaignRecord): ChangeDescript
   const tested = functions.filter(({ reach }) => reach === 'faults').length;
   const summary = `${change} touches ${count(functions.length, 'function')}, of which ${grouped(tested)} ran under faults.`;
   return { summary, groups, unmatched };
+}
+
+function few(names: readonly string[], rest: string): string {
+  const more = names.length - MOST_FILES;
+  return enumerated([...names.slice(0, MOST_FILES), ...(more > 0 ? [count(more, rest)] : [])]);
 }
 
 /** The same as lines of text, with up to `most` names in each. */

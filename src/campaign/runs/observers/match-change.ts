@@ -27,7 +27,7 @@ export function matchChange(files: readonly ChangedFile[], all: readonly Declare
       const end = Math.max(...own.map(({ to }) => to));
       const next = inFile.find((each) => isNamed(each) && each.line > Math.max(end, main.line))?.line ?? Infinity;
       const places = inFile.filter(({ line }) => line >= main.line && line < next).map(({ name }) => name);
-      return { name: main.name, file: path, line: main.line, places };
+      return { name: main.name, file: path, line: main.line, blocks: own.map(({ from }) => from), places };
     });
   });
 }

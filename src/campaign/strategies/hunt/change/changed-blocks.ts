@@ -18,8 +18,8 @@ interface Line {
   readonly code: string;
 }
 
-/** Blank lines, comments, attributes, directives and labels. Their indentation says nothing. */
-const NO_CODE = /^($|\/\/|\/\*|\*(\s|\/|$)|#|\w+:$)/;
+/** Attributes, directives and labels. Their indentation says nothing. */
+const FLOATING = /^(#|\w+:$)/;
 
 /** It belongs to the statement above it that has the same indentation. */
 const CONTINUATION = /^([)\]{}>]|where\b)/;
@@ -30,7 +30,7 @@ const CONTAINER =
 
 /** A declaration whose lines are in no function of the program. */
 const DATA =
-  /^(type|var|const|import)\s+(\(|\w+(?!.*\) *\{$))|^(pub(\(\w+\))? )?(use |mod tests?\b)|^pub(\(\w+\))? (struct|enum) /;
+  /^(type|var|const|import)\s+(\(|\w+(?!.*\) *\{$))|^(pub(\(\w+\))? )?(use |mod tests?\b)|^pub(\(\w+\))? (struct|enum) |^(package|#\s*include)\b/;
 
 const FUNCTION = /^func\b|\bfn \w/;
 
@@ -46,10 +46,10 @@ export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
   for (const side of [before, after]) {
     for (const [line, chain] of chainsOf(side)) {
       const declaration = changed.has(line) ? chain.find(({ code }) => !CONTAINER.test(code)) : undefined;
-      if (!declaration) continue;
+      if (!declaration || chain.some(({ indent, code }) => indent === 0 && DATA.test(code))) continue;
       const isInner = declaration.indent > 0 ? !FUNCTION.test(declaration.code) : CONTINUATION.test(declaration.code);
       const isOpen = isInner && declaration === chain[0];
-      if (declaration.sign === '-' && !isOpen) continue;
+      if (declaration.sign === '-' && !isOpen && !FLOATING.test(declaration.code)) continue;
       if (!declarations.has(declaration)) declarations.set(declaration, isOpen);
     }
   }
@@ -68,18 +68,30 @@ export function changedBlocksOf(hunk: Hunk): ChangedBlock[] {
   });
 }
 
+/** The lines that have code. One that a new comment encloses counts as removed, and the reverse as added. */
 function linesOf({ newStart, lines }: Hunk): Line[] {
   let next = newStart;
-  return lines.flatMap((text) => {
-    const sign = text.charAt(0) || ' ';
-    if (sign === '\\') return [];
-    const number = sign === '-' ? next : next++;
-    const code = text
-      .slice(1)
-      .replace(/\s\/\/[^"]*$/, '')
-      .trim();
-    const indent = text.slice(1).replaceAll('\t', '        ').search(/\S/);
-    return NO_CODE.test(code) ? [] : { sign, number, indent, code };
+  // The stars of a comment stand one column further right than code does.
+  const beginsInComment = /^.(\t*( {2})* )?\*(\s|\/|$)/.test(lines[0] ?? '');
+  const inComment = { '-': beginsInComment, '+': beginsInComment };
+  const all = lines.flatMap((text): Line | [] => {
+    if (text.startsWith('\\')) return [];
+    const number = text.startsWith('-') ? next : next++;
+    const [old, now] = (['-', '+'] as const).map((side) => {
+      if (text.startsWith(side === '-' ? '+' : '-')) return '';
+      const rest = `${inComment[side] ? '/* ' : ''}${text.slice(1)}`.replace(/^(\s*\/\*.*?\*\/)+/, '').trim();
+      inComment[side] = rest.startsWith('/*');
+      return inComment[side] ? '' : rest.replace(/^\/\/.*|\s+\/\/[^"]*$/, '');
+    });
+    const [sign, code] = [old && now ? ' ' : old ? '-' : '+', now || old];
+    if (!code || (sign === ' ' && FLOATING.test(code))) return [];
+    return { sign, number, indent: text.slice(1).replaceAll('\t', '        ').search(/\S/), code };
+  });
+  const isFixed = ({ code }: Line): boolean => !FLOATING.test(code);
+  return all.map((line, at) => {
+    if (isFixed(line)) return line;
+    const around = [all.slice(0, at).findLast(isFixed), all.slice(at).find(isFixed)];
+    return { ...line, indent: Math.max(...around.map((each) => each?.indent ?? line.indent)) };
   });
 }
 

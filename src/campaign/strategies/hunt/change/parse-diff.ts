@@ -6,26 +6,35 @@ import { changedBlocksOf } from './changed-blocks.js';
 /** The sources of the languages whose functions Assay sees. */
 const SOURCE = /(?<!_test)\.go$|\.(rs|java|kt|scala|zig|c|cc|cpp|cxx|h|hh|hpp|hxx|inc|ipp|tcc)$/i;
 
-const NO_FILE = '/dev/null';
+const [NO_FILE, LINK_MODE] = ['/dev/null', '120000'];
+
+/** The message of a commit in a series. Its lines may look like those of a diff. */
+const MESSAGE = /^(From [\da-f]{40}|commit [\da-f]{7}|Subject: ).*?(?=^diff -|^--- [^\n]*\n\+\+\+ |$(?!.))/gms;
 
 export function isSourceFile(path: string): boolean {
   return SOURCE.test(path);
 }
 
 /**
- * The changed sources of a unified diff, or of a series of patches.
+ * The changed sources of a unified diff, or of a series of patches. A source whose lines it does not show has no blocks.
  *
+ * @param blocksOfNew reads a file that `diff -r` has found in only one of its folders
  * @throws Error if the text is neither blank nor such a diff
  */
-export async function changedFilesIn(given: string): Promise<ChangedFile[]> {
-  const text = stripVTControlCharacters(given)
+export async function changedFilesIn(
+  given: string,
+  blocksOfNew?: (path: string) => ChangedBlock[],
+): Promise<ChangedFile[]> {
+  const series = stripVTControlCharacters(given)
     .replace(/\r+$/gm, '')
     .replace(/^--$(?=\n\d+\.\d+)/gm, '-- ');
-  if (text.trim() === '') return [];
+  if (series.trim() === '') return [];
+  const text = oldestFirst(series);
   if (/^@@@ /m.test(text)) throw new Error('it is the combined diff of a merge');
   const { parsePatch } = await import('diff');
   const patches = parsePatch(text);
-  if (!patches.some(({ isGit, hunks, newFileName }) => isGit ?? (newFileName && hunks.length > 0)))
+  const lone = [...text.matchAll(/^Only in (.*?)\/?: (.*)/gm)].map(([, folder, name]) => `${folder}/${name}`);
+  if (lone.length === 0 && !patches.some(({ isGit, hunks, newFileName }) => isGit ?? (newFileName && hunks.length > 0)))
     throw new Error('it has no changes of a named file');
   // The parser drops these.
   const headings = [...text.matchAll(/^@@\s(?:.*? @@ ?(.*))?/gm)].map(([, heading]) => heading);
@@ -33,13 +42,32 @@ export async function changedFilesIn(given: string): Promise<ChangedFile[]> {
   for (const patch of patches) {
     const hunks = patch.hunks.map((hunk) => ({ ...hunk, heading: headings.shift() }));
     const [before, path] = pathsOf(patch);
-    const earlier = files.get(before) ?? [];
+    const [wasChanged, earlier = []] = [files.has(before), files.get(before)];
     if (!patch.isCopy) files.delete(before);
     if (patch.isDelete || !isSourceFile(path)) continue;
     const moved = earlier.map((each) => ({ ...each, from: movedBy(patch, each.from), to: movedBy(patch, each.to) }));
-    files.set(path, [...moved, ...hunks.flatMap(changedBlocksOf)]);
+    // `--word-diff` can leave hunks without a sign.
+    const lacksSigns = hunks.some(({ lines }) => !lines.some((line) => /^[+-]/.test(line)));
+    const isHidden = lacksSigns || patch.isBinary || patch.newMode === LINK_MODE;
+    const blocks = isHidden ? [] : [...moved, ...hunks.flatMap(changedBlocksOf)];
+    if (isHidden || wasChanged || blocks.length > 0) files.set(path, blocks);
   }
-  return [...files].flatMap(([path, blocks]) => (blocks.length > 0 ? { path, blocks } : []));
+  const [, oldFolder] = /^diff -\S+ (?:-\S+ )*(\S+?\/)(\S+) \S+\/\2$/m.exec(text) ?? [];
+  // A name without an ending may be a folder of sources.
+  for (const path of lone.filter((each) => isSourceFile(each) || /\/[^/.]+$/.test(each)))
+    if (!oldFolder || !path.startsWith(oldFolder)) files.set(path, (isSourceFile(path) && blocksOfNew?.(path)) || []);
+  return [...files].map(([path, blocks]) => ({ path, blocks }));
+}
+
+/** Drops the messages. `git log` begins with the newest commit, unless the hashes of the files say otherwise. */
+function oldestFirst(series: string): string {
+  const text = series.replace(MESSAGE, '');
+  const hashes = [...text.matchAll(/^index (\w+)\.\.(?!0+\b)(\w+)/gm)];
+  const madeAt = new Map(hashes.map(([, , after], at) => [after, at]));
+  const order = hashes.reduce((sum, [, before], at) => sum + Math.sign(at - (madeAt.get(before) ?? at)), 0);
+  const isReversed = order === 0 ? /^commit [\da-f]{7}/m.test(series) : order < 0;
+  const patches = text.replace(/(?<!\n)$/, '\n').split(/^(?=diff --git )/m);
+  return (isReversed ? patches.reverse() : patches).join('');
 }
 
 /** The old and the new path, without git's `a/` and `b/`, or the folders that `diff -r` has compared. */

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { createReadStream, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { text as textOfStream } from 'node:stream/consumers';
 import { AssayError, messageOf } from '../../../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../../../core/kernel/thrown.js';
 import { asUtf8 } from '../../../../core/reading/encoding.js';
-import type { Change, ChangedFile } from '../../../../results/store/change.js';
+import type { Change, ChangedBlock, ChangedFile } from '../../../../results/store/change.js';
 import { changedBlocksOf } from './changed-blocks.js';
 import { changedFilesIn, isSourceFile } from './parse-diff.js';
 
@@ -28,7 +28,12 @@ export async function readChange(given: string, note: (text: string) => void): P
   if (tryOrUndefined(() => statSync(given))?.isDirectory() === false) return await changeInFile(given);
   const since = baseOf(given, note);
   try {
-    return { since, files: [...(await changedFilesIn(git(...DIFF, since, '--'))), ...untrackedFiles()] };
+    const files = await changedFilesIn(git(...DIFF, since, '--'));
+    // The attribute `-diff` hides the lines of a source. `--text` for all files would print every binary too.
+    const hidden = files.flatMap(({ path, blocks }) => (blocks.length > 0 ? [] : `:(top)*${extname(path)}`));
+    const shown = hidden.length > 0 ? await changedFilesIn(git(...DIFF, '--text', since, '--', ...hidden)) : [];
+    const tracked = files.map((file) => shown.find(({ path }) => path === file.path) ?? file);
+    return { since, files: [...tracked, ...untrackedFiles()] };
   } catch (error) {
     const message = `--changed-since ${given}: git cannot list the changes: ${messageOf(error)}`;
     throw new AssayError('bad-argument', message, 'Pass a file with a unified diff instead.', { cause: error });
@@ -37,12 +42,15 @@ export async function readChange(given: string, note: (text: string) => void): P
 
 async function changeInFile(path: string): Promise<Change> {
   try {
-    return { since: path, files: await changedFilesIn(await textOfStream(asUtf8(createReadStream(path), path))) };
+    return {
+      since: path,
+      files: await changedFilesIn(await textOfStream(asUtf8(createReadStream(path), path)), blocksOfNew),
+    };
   } catch (error) {
     throw new AssayError(
       'bad-file',
       `--changed-since ${path}: cannot read that file as a unified diff: ${messageOf(error)}`,
-      'Write it with `git diff OLD NEW`, `git format-patch` or `diff -ru`, or pass a git revision.',
+      'Write it with `git diff OLD NEW`, `git format-patch` or `diff -ruN`, or pass a git revision.',
       { cause: error },
     );
   }
@@ -89,11 +97,13 @@ function untrackedFiles(): ChangedFile[] {
   const paths = git('-C', top, 'ls-files', '--others', '--exclude-standard', '-z').split('\0');
   return paths
     .filter((path) => isSourceFile(path) && !/(^|\/)node_modules\//.test(path))
-    .flatMap((path) => {
-      const lines = (tryOrUndefined(() => readFileSync(join(top, path), 'utf8')) ?? '').split(/\r?\n/);
-      const blocks = changedBlocksOf({ newStart: 1, lines: lines.map((line) => `+${line}`) });
-      return blocks.length > 0 ? { path, blocks } : [];
-    });
+    .map((path) => ({ path, blocks: blocksOfNew(join(top, path)) }))
+    .filter(({ blocks }) => blocks.length > 0);
+}
+
+function blocksOfNew(path: string): ChangedBlock[] {
+  const lines = (tryOrUndefined(() => readFileSync(path, 'utf8')) ?? '').split(/\r?\n/);
+  return changedBlocksOf({ newStart: 1, lines: lines.map((line) => `+${line}`) });
 }
 
 function git(...words: readonly string[]): string {

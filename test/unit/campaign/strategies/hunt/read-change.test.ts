@@ -6,7 +6,9 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { matchChange } from '../../../../../src/campaign/runs/observers/match-change.js';
 import { changedFilesIn } from '../../../../../src/campaign/strategies/hunt/change/parse-diff.js';
 import { readChange } from '../../../../../src/campaign/strategies/hunt/change/read-change.js';
+import type { CampaignRecord } from '../../../../../src/results/store/campaign-record.js';
 import type { ChangedFile } from '../../../../../src/results/store/change.js';
+import { describeChange } from '../../../../../src/results/words/describe-change.js';
 import { temporaryFolder } from '../../../../support/program.js';
 
 const GO = `package kv
@@ -86,6 +88,11 @@ public class Log
     all.forEach(each ->
         write(each));
     flush();
+    /*
+     * In bytes.
+     */
+    used = 2
+        * size;
   }
 
   private int limit = 1;
@@ -173,6 +180,13 @@ describe.each([3, 1000])('with %i lines of context, a change', (context) => {
     ['java', '    flush();\n', '', 'org/acme/Log.append'],
     ['java', 'synchronized ', '', 'org/acme/Log.append'],
     ['c', '*last = key', '*last = 0', 'find'],
+    ['c', '*last = key', '* last = 0', 'find'],
+    ['c', '#ifdef', '#ifndef', 'find'],
+    ['go', 'Again:\n', '', 'kv.(*Store).Put'],
+    ['go', '\ts.file.Sync()\n', '\t/*\n\ts.file.Sync()\n\t*/\n', 'kv.(*Store).flush'],
+    ['rust', '1;\n        if', '1;\n        #[cfg(unix)]\n        if', '<log::Disk<F> as log::Log>::append'],
+    ['java', '    flush();', '    /* Now. */ flush(1);', 'org/acme/Log.append'],
+    ['java', '* size', '* count', 'org/acme/Log.append'],
   ] as const)('in %s from %j to %j touches only %s', async (language, old, now, name) => {
     expect((await changed(language, old, now, context)).map((each) => each.name)).toEqual([name]);
   });
@@ -180,6 +194,7 @@ describe.each([3, 1000])('with %i lines of context, a change', (context) => {
   it.each([
     ['go', 'Put stores.', 'Put keeps.'],
     ['go', 'return nil', 'return  nil // Done.'],
+    ['java', 'In bytes.', 'In words.'],
     ['go', 'last int', 'last uint'],
     ['go', 'dead()', 'gone()'],
     ['go', 'func unused() {\n\ta()\n\tb()\n\tc()\n\tdead()\n}\n\n', ''],
@@ -205,6 +220,18 @@ it('a path means the file that has the declarations, even in a module with anoth
   const own = functionsOf(after, 'example.com/db/store.go', PROGRAM.go[3]);
   expect(matchChange(files, [namesake, ...own]).map(({ name }) => name)).toEqual(['kv.(*Store).Put']);
   expect(matchChange(files, [namesake])).toEqual([]);
+});
+
+it('the summary names the changed lines that are in no function, and the sources whose lines the diff lacks', async () => {
+  const after = `#define CACHED\n${C.replace('look(', 'seek(')}`;
+  const binary = 'diff --git a/log.c b/log.c\nindex 1a..2b 100644\nBinary files a/log.c and b/log.c differ\n';
+  const files = [...(await changedFilesIn(diffOf('table.c', C, after, 1000))), ...(await changedFilesIn(binary))];
+  const matched = matchChange(files, functionsOf(after, 'table.c', PROGRAM.c[3]));
+  const functions = matched.map((each) => ({ ...each, reach: 'faults', episodes: 1 }));
+  const record = { search: { change: { since: 'a.diff', files } }, hunt: { changed: { functions } } };
+  expect(describeChange(record as unknown as CampaignRecord)?.unmatched).toBe(
+    'Assay cannot tell which function has changed at table.c:1 and log.c (the diff lacks its lines).',
+  );
 });
 
 describe('--changed-since', () => {
@@ -250,6 +277,7 @@ describe('--changed-since', () => {
     commit('kv/größe.go', GO.replace('return nil', 'return err'));
     write('kv/größe.go', GO.replace('return nil', 'return err').replace('Sync()', 'Close()'));
     write('src/disk.rs', 'impl Disk {\n    async fn append(&self) {\n        self.write();\n    }\n}\n');
+    write('.gitattributes', '*.go -diff\n');
     git('config diff.noprefix true');
     enter('.');
     const { since, files } = await read('main');
@@ -267,13 +295,26 @@ describe('--changed-since', () => {
     commit('kv/store.go', once);
     const twice = once.replace('package kv\n', `package kv\n${'\n'.repeat(30)}`);
     commit('kv/store.go', twice);
+    git(`commit -q --amend -F ${write('.git/message', 'Move\n\n--- notes ---\n@@ here\n')}`);
     const series = `${git('format-patch --stdout main')}\n`;
     const forms = [series, `\uFEFF${series.replaceAll('\n', '\r\n')}`, Buffer.from(`\uFEFF${series}`, 'utf16le')];
-    for (const form of [...forms, git('diff --color=always main')]) {
+    const logs = ['', ' --reverse', ' --oneline'].map((flag) => git(`log -p main..work${flag}`));
+    for (const form of [...forms, git('diff --color=always main'), ...logs]) {
       const { files } = await read(write('change.diff', form));
       const matched = matchChange(files, functionsOf(twice, '/src/kv/store.go', PROGRAM.go[3]));
       expect(matched.map(({ name }) => name)).toEqual(['kv.(*Store).flush']);
     }
+  });
+
+  it('reads a new file that `diff -ru` only names, or else says that it lacks its lines', async () => {
+    const { folder, write } = repository();
+    write('new/table.c', C);
+    const [old, fresh] = [join(folder, 'old'), join(folder, 'new')];
+    const edit = `diff -ru ${old}/a.c ${fresh}/a.c\n--- ${old}/a.c\n+++ ${fresh}/a.c\n@@ -1 +1 @@\n-// a\n+// b\n`;
+    const lone = [`${fresh}: table.c`, `${fresh}: log`, `${fresh}: notes.txt`, `${old}: removed.c`];
+    const { files } = await read(write('change.diff', edit + lone.map((each) => `Only in ${each}\n`).join('')));
+    expect(files.map(({ path }) => path)).toEqual([`${fresh}/table.c`, `${fresh}/log`]);
+    expect(headingsIn(files)).toContain(`${fresh}/table.c: find(int key)`);
   });
 
   it('says what is wrong with its value, and how to go on', async () => {
