@@ -139,7 +139,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^src/systems/',
-        pathNot: '^src/systems/(plugin|clients|decoders)/|^src/systems/raft-messages/peer-reader',
+        pathNot: '^src/systems/(plugin|clients|decoders|raft-messages)/',
       },
       to: { path: '^src/', pathNot: [...FRONT_DOOR, '^src/systems/(?!plugin/|clients/|decoders/)', '^src/consensus/'] },
     },

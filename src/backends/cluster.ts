@@ -1,4 +1,5 @@
 import type { CheckResult } from '../core/contracts/checker.js';
+import type { VotersAt } from '../core/contracts/member-changes.js';
 import type { PeerTraffic } from '../core/contracts/peer-messages.js';
 import type { HasBehaviour } from '../core/contracts/revisions.js';
 import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
@@ -49,6 +50,8 @@ interface ClusterSpec {
 export interface FaultSettings {
   /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
+  /** Which nodes vote, as far as Assay's own changes of members tell. */
+  readonly votersAt?: VotersAt | undefined;
   /** Kinds of fault that may be injected. */
   readonly kinds: readonly FaultKind[];
   /** Overrides of the system's options that nodes may be restarted with during the run. */

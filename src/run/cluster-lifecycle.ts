@@ -87,16 +87,22 @@ export async function removeCluster(run: RunContext): Promise<void> {
 }
 
 function faultSettings(run: RunContext): FaultSettings {
-  const { plan, hooks, liveness } = run;
+  const { plan, hooks, liveness, voters } = run;
+  const { changeMembership, returnsEmpty } = plan.system;
   const badDisks = new Set<string>();
   // The history has a fault only after its probe, which may be too late.
   hooks.add({
-    onFaultBegun(_id, fault) {
+    onFaultBegun(id, fault, timeUs) {
       if (hasTrait(fault.kind, 'fails-io')) for (const node of nodesOf(fault)) badDisks.add(node);
+      voters.begin(id, fault, timeUs);
     },
+    onHealBegun: (id, timeUs) => voters.beginHeal(id, timeUs),
+    onFault: (event) => voters.observe(event),
+    onStop: () => changeMembership && voters.beginProbe(run.cluster?.clock.nowUs() ?? 0, !returnsEmpty),
   });
   return {
     mayHaveFailedWrite: (node) => badDisks.has(node),
+    votersAt: voters.at,
     kinds: plannedKinds(plan),
     upgrades: upgradesOf(plan),
     calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcp.untilUs),

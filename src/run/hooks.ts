@@ -35,6 +35,8 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   onOutcome(operation: Operation, answer: Answer, invokedUs: Micros): void;
   /** Called before an injection, which is recorded only once it is probed. */
   onFaultBegun(id: number, fault: Fault, timeUs: Micros): void;
+  /** Called before a heal. */
+  onHealBegun(id: number, timeUs: Micros): void;
   /** Called when an injection or a heal has been recorded. */
   onFault(event: FaultEvent): void;
   /** Called when a crash has ended a node's process. */

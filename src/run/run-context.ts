@@ -23,6 +23,7 @@ import { CueWaiter } from './faults/cues.js';
 import { FaultyNodes } from './faults/faulty-nodes.js';
 import { FileOperationWatch } from './faults/file-operations.js';
 import { NodeMapping } from './faults/roles.js';
+import { VoterTimeline } from './faults/voter-timeline.js';
 import { Hooks } from './hooks.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { createWorkloadAndCheckers, quorumForCounts } from './judge/run-checkers.js';
@@ -55,6 +56,7 @@ export class RunContext {
   readonly avoided: AvoidedPlaces;
   readonly faulty: FaultyNodes;
   readonly members: MemberChangeTracker;
+  readonly voters = new VoterTimeline();
   /** Only if all names in the run's schedule stand for roles. */
   readonly roles: NodeMapping | undefined;
 

@@ -74,6 +74,7 @@ export class Testbed {
       faulty: run.faulty,
       members: run.members,
       onBegin: (...begun) => hooks.emit('onFaultBegun', ...begun),
+      onHeal: (...begun) => hooks.emit('onHealBegun', ...begun),
       record: (event) => {
         recorder.record(event);
         hooks.emit('onFault', event);

@@ -145,6 +145,6 @@ export default defineSystem({
   },
   observation: {
     atomicDigests: true,
-    peerMessages: ({ transport }) => (transport === 'tcp' ? { decoder: 'msgpack' } : undefined),
+    peerMessages: ({ transport }) => (transport === 'tcp' ? { decoder: 'msgpack', quorums: 'majority' } : undefined),
   },
 });

@@ -3,7 +3,7 @@ import { changeMembership, runMaintenance } from './line-store/administration.js
 import { CLIENT_PORT, maxValueBytes, OFFERED_OPERATIONS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
-import { decodeCalls, raftTerm } from './openraft/messages.js';
+import { decodeCalls, raftTerm, SEVERAL_LEADERS } from './openraft/messages.js';
 import { Releases, releaseOption } from './shared/releases.js';
 
 const RELEASE = '0.9.26';
@@ -97,5 +97,13 @@ export default defineSystem({
     changeStages: ['learner'],
     upgrades: releases.upgrades,
   },
-  observation: { atomicDigests: true, peerMessages: { decoder: decodeCalls, ports: 'all' } },
+  observation: {
+    atomicDigests: true,
+    peerMessages: {
+      decoder: decodeCalls,
+      ports: 'all',
+      quorums: 'majority',
+      cannotShow: { ElectionSafety: SEVERAL_LEADERS, VoteOnce: SEVERAL_LEADERS },
+    },
+  },
 });

@@ -88,6 +88,7 @@ export class ProcessCluster implements Cluster {
     this.saved = new RunFileWriter(options, limits.saved);
     this.exchange = protocol.connect({
       mayHaveFailedWrite: options.mayHaveFailedWrite,
+      votersAt: options.votersAt,
       inRealTime: true,
       nodes,
       workload: options.workload,

@@ -14,12 +14,41 @@ export interface PeerMessages {
    * The servers' names for Raft's types and fields, where Assay does not recognize them:
    * `{ AppendEntries: { type: 'Replicate', leaderCommit: 'committed' } }`.
    */
-  readonly mapping?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>> | number>>;
+  readonly mapping?: Readonly<Record<string, Readonly<Record<string, Names>> | Names | number | boolean>>;
   /** The ports whose connections are read. Default: the node's `peerPorts`, or all ports if it has none. */
   readonly ports?: readonly number[] | 'all';
   /** How many of the nodes vote, if some are only learners or observers. Default: all. */
   readonly voters?: number;
+  /**
+   * What tells several Raft groups apart: a field such as `'header.tablet'`, a name in a message's type such as `'type.2'`,
+   * or `'port'`. A list combines them, and the empty list says that there is one group. Default: Assay guesses.
+   */
+  readonly groups?: Names;
+  /** The nodes that get entries without their commands. Default: Assay guesses. */
+  readonly witnesses?: readonly NodeId[];
+  /**
+   * How many voters elect a leader, and how many commit an entry: `{ commit: (voters) => Math.ceil(voters / 2) }`. Default:
+   * majorities, but a commit by exactly half is only a warning.
+   */
+  readonly quorums?: 'majority' | { readonly election?: QuorumSize; readonly commit?: QuorumSize };
+  /** The properties that the decoder's messages could not break, each with the reason. They get no tick. */
+  readonly cannotShow?: Readonly<Partial<Record<MessageProperty, string>>> | undefined;
 }
+
+type Names = string | readonly string[];
+export type QuorumSize = number | ((voters: number) => number);
+
+/** The safety properties that messages can break, the worst first. */
+export const MESSAGE_PROPERTIES = [
+  'StateMachineSafety',
+  'LeaderCompleteness',
+  'ElectionSafety',
+  'LogMatching',
+  'LeaderAppendOnly',
+  'CommitQuorum',
+  'VoteOnce',
+] as const;
+export type MessageProperty = (typeof MESSAGE_PROPERTIES)[number];
 
 /** A TCP connection from one node to a port of another. */
 export interface PeerConnection {
@@ -65,8 +94,8 @@ export interface NamedMessage extends Decoded {
 export interface ExactMessage extends Decoded {
   readonly raft: PartialMessage;
   /**
-   * The number of the group's voters, if the message shows it and the run's nodes need not all be voters. The smallest
-   * number so far decides the size of a majority.
+   * The number of the group's voters, if the message shows it and the run's nodes need not all be voters. A commit that
+   * is too small for every number so far is a violation. A tick needs a majority of the latest number.
    */
   readonly voters?: number | undefined;
 }

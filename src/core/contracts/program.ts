@@ -6,6 +6,7 @@ import type { ProbeResult } from '../ports/probe.js';
 import type { Requests } from '../ports/requests.js';
 import type { CheckResult } from './checker.js';
 import type { GracefulStop } from './graceful-stop.js';
+import type { VotersAt } from './member-changes.js';
 
 /**
  * A node that is any program which reads and writes lines of text, and leaves all networking to Assay. A backend
@@ -116,6 +117,8 @@ export interface Wires {
   carry(link: Link, parcel: Parcel): void;
   /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
+  /** Which nodes vote, as far as Assay's own changes of members tell. */
+  readonly votersAt?: VotersAt | undefined;
   /** Absent if the backend has no twins. */
   readonly sides?: TwinSides;
   /** Adds a line to a file in the run's folder. Does nothing if the run is not saved. */

@@ -26,3 +26,11 @@ export interface JudgedProperty extends Property {
   /** What the check lacked, as a clause: "needs two reads of a key". With evidence, the property was checked in part. */
   readonly lacks?: string | undefined;
 }
+
+export function inManual(name: string, section: string, statement: string): Property {
+  return { name, statement, link: `src/manual/20-checks.md#${section}` };
+}
+
+export function inSpec(protocol: string, name: string, statement: string): Property {
+  return { name, statement, link: `spec/${protocol}/invariants.ts` };
+}

@@ -77,6 +77,35 @@ export interface PartialTraceChecker {
    * @param kinds what these lines are, in words
    */
   conclude(unread: number, kinds?: string): PartialTraceResult;
+  /** What the checker has judged so far. */
+  evidence?(): TraceEvidence;
+}
+
+/**
+ * Why a step in a trace of the network was not judged in full:
+ * - `acknowledgements`: a commit needs an answer whose outcome or index is unknown;
+ * - `voters`: a commit is legal in only some of the configurations that the leader may have used;
+ * - `founder`: its leader's voters are unknown;
+ * - `void-term`: its term had two leaders, or one that contradicted itself;
+ * - `snapshot`: a follower has entries that only a snapshot which was not seen can have brought;
+ * - `forgotten-vote`: a node voted again after it may have lost its disk;
+ * - `own-term`: a leader gave its own term to entries that it had inherited, as in Paxos.
+ */
+export type Allowance =
+  | 'acknowledgements'
+  | 'voters'
+  | 'founder'
+  | 'void-term'
+  | 'snapshot'
+  | 'forgotten-vote'
+  | 'own-term';
+
+export interface TraceEvidence {
+  /** By rule: how many steps were judged, and how many broke it. */
+  readonly checked: Readonly<Record<string, number>>;
+  readonly broken: Readonly<Record<string, number>>;
+  /** How many steps needed each allowance, and when the first did. */
+  readonly allowed: ReadonlyMap<Allowance, { readonly times: number; readonly firstUs: number }>;
 }
 
 export interface PartialTraceResult extends CheckResult {

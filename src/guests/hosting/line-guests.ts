@@ -72,6 +72,7 @@ export class LineGuests implements GuestRole {
       write: (id, line) => this.write(id, line),
       carry: (link, parcel) => this.carry(link, parcel),
       mayHaveFailedWrite: options.mayHaveFailedWrite,
+      votersAt: options.votersAt,
       sides: context.tcp.twins.sides,
       save: (file, line) => {
         this.saved.add(file, line);

@@ -1,13 +1,7 @@
 // The properties that Assay's own checks judge. The manual's table is generated from these lists.
-import type { Property } from '../../core/contracts/property.js';
+import { inManual, inSpec } from '../../core/contracts/property.js';
 
-function inManual(name: string, section: string, statement: string): Property {
-  return { name, statement, link: `src/manual/20-checks.md#${section}` };
-}
-
-function inSpec(protocol: string, name: string, statement: string): Property {
-  return { name, statement, link: `spec/${protocol}/invariants.ts` };
-}
+export { OF_RAFT, OF_RAFT_MESSAGES } from '../../core/contracts/raft-properties.js';
 
 /** What clients see. */
 export const OF_CLIENTS = {
@@ -49,29 +43,6 @@ export const OF_CLIENTS = {
   watches: inManual('Reliable watches', 'watched-events-watches', 'A watch delivers each change once, and in order.'),
   commands: inManual('Passing test commands', 'test-commands', 'Each of your test commands exits with code 0.'),
   assertions: inManual('Own assertions', 'own-assertions', "None of your program's assertions fails."),
-} as const;
-
-/** Figure 3 of the Raft paper. */
-export const OF_RAFT = {
-  ElectionSafety: inSpec('raft', 'Election Safety', 'A term has at most one leader.'),
-  LeaderAppendOnly: inSpec('raft', 'Leader Append-Only', 'A leader never overwrites or deletes entries of its log.'),
-  LogMatching: inSpec(
-    'raft',
-    'Log Matching',
-    'Two logs with the same term at an index are identical up to that index.',
-  ),
-  LeaderCompleteness: inSpec(
-    'raft',
-    'Leader Completeness',
-    'A committed entry is in the logs of the leaders of all later terms.',
-  ),
-  StateMachineSafety: inSpec('raft', 'State Machine Safety', 'No two nodes apply different entries at the same index.'),
-} as const;
-
-/** Two conditions on which those properties rest. The messages between servers show them directly. */
-export const OF_RAFT_MESSAGES = {
-  CommitQuorum: inManual('Commit quorum', 'raft-messages', 'An entry is committed only once a majority has stored it.'),
-  VoteOnce: inSpec('raft', 'One vote in a term', 'A node votes for at most one candidate in a term.'),
 } as const;
 
 export const OF_MULTIRAFT = {

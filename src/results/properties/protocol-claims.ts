@@ -1,6 +1,6 @@
 // The properties of consensus protocols, as far as a trace, the servers' logs or the nodes' status show them.
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
-import type { Property } from '../../core/contracts/property.js';
+import type { JudgedProperty, Property } from '../../core/contracts/property.js';
 import { count } from '../../core/kernel/count.js';
 import {
   DETAILS,
@@ -148,7 +148,19 @@ function partialRaft(source: string, lacks: string): Claims {
 
 const isOfServers = ({ facts }: Check): boolean => 'bytes between servers' in facts;
 
-/** The check of the messages between servers has the facts of a partial trace, and `not read` or `not read: RULE`. */
+/** The check of messages names its properties itself. Its warnings are about other rules. */
+export function messageClaims(check: Check, properties: readonly JudgedProperty[]): Claim[] {
+  return [...properties.map((each) => ({ ...each, isBesideWarnings: true })), conformanceOfMessages(check)];
+}
+
+function conformanceOfMessages(check: Check): Claim {
+  return {
+    ...claim(OF_CLUSTER.conformance, factOf(check, 'judged'), 'message'),
+    lacks: 'the messages show only a part',
+  };
+}
+
+/** For runs that earlier releases have stored: they have the facts of a partial trace, and `not read` or `not read: RULE`. */
 function serverMessages(check: Check): Claim[] {
   const { facts } = check;
   const judged = (rule: Parameters<typeof raftRule>[0], unit: string, ifNone: string): Claim => {
@@ -168,7 +180,7 @@ function serverMessages(check: Check): Claim[] {
     judged('StateMachineSafety', 'comparison', NEEDS_CHANGE),
     judged('CommitQuorum', 'commit', 'no commit was announced while the voters were known'),
     judged('VoteOnce', 'vote', 'no node voted'),
-    { ...claim(OF_CLUSTER.conformance, factOf(check, 'judged'), 'message'), lacks: 'the messages show only a part' },
+    conformanceOfMessages(check),
   ];
 }
 

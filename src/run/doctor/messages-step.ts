@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { inspect } from 'node:util';
+import { fileURLToPath } from 'node:url';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import {
   PEER_FORMATS,
@@ -14,16 +14,23 @@ import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { decoderOf } from '../../systems/decoders/formats.js';
 import { grpcMessages } from '../../systems/decoders/grpc-messages.js';
-import { unwrappedFields } from '../../systems/raft-messages/fields.js';
-import { checkedMapping, MESSAGE_KINDS, type MessageKind } from '../../systems/raft-messages/mapping.js';
+import type { Doubt } from '../../systems/raft-messages/doubts.js';
+import { namesInType } from '../../systems/raft-messages/fields.js';
+import {
+  adapterFieldsOf,
+  MESSAGE_KINDS,
+  type MessageKind,
+  mappingOf,
+  sourceOf,
+  withLines,
+} from '../../systems/raft-messages/mapping.js';
 import { PeerReader } from '../../systems/raft-messages/peer-reader.js';
 import { Translator } from '../../systems/raft-messages/translator.js';
 import { fileOf, isUsersPlugin } from '../catalogue/plugin-files.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import { ok, type StepResult, skipped, warning } from './step.js';
 
-const MOST = { bytes: 4 * 2 ** 20, events: 10_000, types: 8, protos: 20 };
-const NO_COMMIT = 'no commit index was recognized; name its field as `leaderCommit` in the `mapping`';
+const MOST = { bytes: 4 * 2 ** 20, events: 10_000, types: 8, known: 200, protos: 20, rounds: 5 };
 const MANUAL = '`assay docs peer-messages`';
 
 /** What a decoder makes of the traffic. */
@@ -33,8 +40,17 @@ interface Reading {
   readonly judged: number;
   /** Why a run would not check all properties. */
   readonly unread: string | undefined;
+  /** What leaves a property in doubt, as far as the traffic suggests a line that settles it. */
+  readonly doubts: readonly Doubt[];
   /** The first message of each type that has fields, with the kind that they suggest. */
-  readonly types: ReadonlyMap<string, { readonly fields: readonly string[]; readonly kind: MessageKind | undefined }>;
+  readonly types: ReadonlyMap<string, SeenType>;
+}
+
+interface SeenType {
+  readonly fields: readonly string[];
+  readonly kind: MessageKind | undefined;
+  /** Whether Assay knows its name. */
+  readonly isKnown: boolean;
 }
 
 /** Keeps the first traffic between the servers, and finds out how Raft's messages can be read from it. */
@@ -71,14 +87,49 @@ export class MessagesStep {
     const given = this.plan.system.peerMessages?.(this.plan.systemOptions);
     if (!given) return this.bytes > 0 ? this.suggest() : undefined;
     const { judged, unread, types } = this.read(given);
-    if (unread === undefined) return ok(`read ${count(judged, 'message')} of Raft between the servers`);
-    return warning(`Raft's properties would not be checked: ${unread}${describe(types)}`, `See ${MANUAL}.`);
+    const { causes, settled } = this.settle(given);
+    const read = `read ${count(judged, 'message')} of Raft between the servers`;
+    const advice = `If that is so, change the adapter's line to:\n${lineOf(settled, this.adapterFolder)}`;
+    const wayOut = settled === given ? `See ${MANUAL}.` : advice;
+    if (unread !== undefined)
+      return warning(`Raft's properties would not be checked: ${unread}${describe(types)}`, wayOut);
+    return settled === given
+      ? ok(read)
+      : warning(`${read}${causes || `, but not all types${describe(types)}`}`, advice);
+  }
+
+  /** Adds the lines that the traffic suggests. Each may reveal further doubts, such as a field in a newly named type. */
+  private settle(plain: PeerMessages): { causes: string; named: PeerMessages; settled: PeerMessages } {
+    const first = this.read(plain);
+    const types = skeletonOf(first.types, first.judged === 0);
+    const given = Object.keys(types).length > 0 ? { ...plain, mapping: { ...types, ...plain.mapping } } : plain;
+    const doubts = new Map<string, Doubt>();
+    const withLinesOf = (all: readonly Doubt[]): PeerMessages => {
+      const { mapping, groups, witnesses, quorums, ...rest } = given;
+      const lines = all.flatMap(({ line }) => line ?? []);
+      return { ...rest, ...adapterFieldsOf(withLines(mappingOf(given, this.plan.system.name), lines)) };
+    };
+    // The user must choose between several names.
+    const isComplete = ({ line }: Doubt): boolean => !/ or |…/.test(JSON.stringify(line));
+    for (let round = 0, known = -1; round < MOST.rounds && known < doubts.size; round++) {
+      known = doubts.size;
+      for (const [cause, doubt] of doubts) if (!isComplete(doubt)) doubts.delete(cause);
+      const tried = round === 0 ? given : withLinesOf([...doubts.values()]);
+      for (const doubt of this.read(tried).doubts) doubts.set(doubt.cause, doubt);
+    }
+    if (doubts.size === 0) return { causes: '', named: given, settled: given };
+    const causes = `, but some ticks would rest on a guess:${[...doubts.keys()].map((cause) => `\n  ${cause}`).join('')}`;
+    return { causes, named: given, settled: withLinesOf([...doubts.values()]) };
+  }
+
+  private get adapterFolder(): string {
+    return dirname(fileOf(this.plan.system) ?? 'systems/adapter.ts');
   }
 
   private suggest(): StepResult {
     const methods = new Set<string>();
     this.read({ ports: 'all', decoder: () => listingMethods(methods) });
-    const adapter = dirname(fileOf(this.plan.system) ?? 'systems/adapter.ts');
+    const adapter = this.adapterFolder;
     const protos = methods.size > 0 ? protosIn(dirname(adapter), 4).slice(0, MOST.protos) : [];
     const lists = [...protos.map((file) => [file]), ...(protos.length > 1 ? [protos] : [])];
     const candidates = PEER_FORMATS.flatMap((decoder): PeerMessages[] =>
@@ -112,17 +163,16 @@ export class MessagesStep {
     const usual = [...this.ports].filter((port) => this.usualPorts?.includes(port) ?? true);
     const isUsual = usual.length === ports.length && ports.every((port) => usual.includes(port));
     const plain = { ...format, ...(!isUsual && { ports }) };
-    const first = this.read(plain);
-    const mapping = first.unread === undefined || first.unread === NO_COMMIT ? undefined : skeletonOf(first.types);
-    const line = lineOf({ ...plain, ...(mapping && { mapping }) }, adapter);
-    const { judged, unread, types } = mapping ? this.read({ ...plain, mapping }) : first;
+    const { causes, settled, named } = this.settle(plain);
+    const line = lineOf(settled, adapter);
+    const { judged, unread, types } = this.read(named);
     if (score(best) < 2)
       return hint(
         `the servers speak ${format.decoder}, without Raft's names${describe(types)}`,
         `fill in and add\n${line}`,
       );
     const more = isUsual || ports.length === 1 ? '' : '\nAlso list the ports of the further nodes of a larger cluster.';
-    const rest = unread === undefined ? '' : `, but ${unread}${describe(types)}`;
+    const rest = unread === undefined ? causes : `, but ${unread}${describe(types)}`;
     return warning(
       `${format.decoder} reads ${count(judged, 'message')} of Raft between the servers${rest}`,
       `To check them against Raft's specification, add this to the adapter:\n${line}${more}`,
@@ -136,42 +186,36 @@ export class MessagesStep {
 
   private read(given: PeerMessages): Reading {
     const nodes = nodeIdsOfRun(this.plan.options);
-    const types: Map<string, { fields: string[]; kind: MessageKind | undefined }> = new Map();
+    const types = new Map<string, SeenType>();
+    let reader: PeerReader;
     try {
-      const mapping = checkedMapping(given.mapping ?? {}, 'in `peerMessages`');
-      const [decode, names] = [decoderOf(given), new Translator(nodes, mapping, true).types];
+      const mapping = mappingOf(given, this.plan.system.name);
+      const [decode, { names, types: kinds }] = [decoderOf(given), new Translator(nodes, mapping, true)];
       const decoder: PeerDecoder = (connection) => {
         const read = decode(connection);
         return (bytes, writer) => {
           const messages = read(bytes, writer);
           for (const { body } of messages.filter((each) => 'body' in each)) {
-            const fields = Object.keys(body).filter((field) => field !== 'type');
+            const fields = Object.keys(body).filter((field) => field !== 'type' && field !== '$envelope');
             const type = String(body.type ?? `no type, ending in ${fields.at(-1)}`);
-            if (fields.length === 0 || types.has(type) || types.size >= MOST.types) continue;
-            types.set(type, { fields, kind: body.type ? names?.kindByFields(unwrappedFields(body)) : undefined });
+            if (fields.length === 0 || types.get(type)?.kind || (!types.has(type) && types.size >= MOST.known))
+              continue;
+            const [known] = kinds?.read(type) ?? [];
+            const kind = body.type ? kinds?.kindByFields(names.unwrap(body)) : undefined;
+            types.set(type, { fields, kind: kind ?? known, isKnown: known !== undefined });
           }
           return messages;
         };
       };
       const ports = given.ports === 'all' ? [] : (given.ports ?? this.usualPorts ?? []);
-      const commits = new Set<boolean>();
-      const reader = new PeerReader({
-        nodes,
-        decoder,
-        mapping,
-        ports,
-        fewestVoters: () => 1,
-        mayHaveForgotten: () => true,
-        onMessage: (_, __, message) =>
-          message.type === 'AppendEntries' && commits.add(message.leaderCommit !== undefined),
-      });
-      for (const [timeUs, traffic] of this.traffic) reader.observe(timeUs, traffic);
-      const { facts } = reader.conclude();
-      const unread = facts['not read'] ?? (commits.size > 0 && !commits.has(true) ? NO_COMMIT : undefined);
-      return { given, types, judged: Number(facts.judged ?? 0), unread: unread?.toString() };
+      reader = new PeerReader({ nodes, decoder, mapping, ports, voters: given.voters, mayHaveForgotten: () => true });
     } catch (error) {
-      return { given, types, judged: 0, unread: messageOf(error) };
+      return { given, types, judged: 0, unread: messageOf(error), doubts: [] };
     }
+    for (const [timeUs, traffic] of this.traffic) reader.observe(timeUs, traffic);
+    const { check, doubts } = reader.examine();
+    const [judged, unread] = [Number(check.facts.judged), check.facts['not read']?.toString()];
+    return { given, types, judged, unread, doubts: doubts.filter(({ isAdvised }) => isAdvised) };
   }
 }
 
@@ -208,26 +252,39 @@ function protosIn(folder: string, depth: number): string[] {
   }
 }
 
-/** Names the types whose fields suggest a kind. Of several types of votes, one may be a pre-vote, so the user must choose. */
-function skeletonOf(types: Reading['types']): PeerMessages['mapping'] & {} {
+/**
+ * Names the types whose fields suggest a kind that no known type has. Of several types of votes, one may be a pre-vote, so
+ * the user must choose.
+ *
+ * @param isBlank whether a request without such a type gets a blank to fill in
+ */
+function skeletonOf(types: Reading['types'], isBlank: boolean): PeerMessages['mapping'] & {} {
+  const seen = [...types].filter(([type]) => !/pre.?vote/i.test(type));
+  const lastName = (type: string): string => namesInType(type).at(-1) ?? type;
   const parts = MESSAGE_KINDS.flatMap((kind) => {
-    const all = [...types]
-      .filter(([type, each]) => each.kind === kind && !/pre.?vote/i.test(type))
-      .map(([type]) => type);
-    if (all.length === 0 && kind.endsWith('Response')) return [];
+    const ofKind = seen.filter(([, each]) => each.kind === kind);
+    const isBlind = ofKind.length === 0 && (!isBlank || kind.endsWith('Response'));
+    if (isBlind || ofKind.some(([, { isKnown }]) => isKnown)) return [];
+    // The other names of a type may be those of a group.
+    const isShared = (type: string) =>
+      seen.some(([other, each]) => each.kind !== kind && each.kind && lastName(other) === lastName(type));
+    const all = [...new Set(ofKind.map(([type]) => (ofKind.length > 1 && !isShared(type) ? lastName(type) : type)))];
     return [[kind, { type: all.length > 1 && kind.startsWith('Append') ? all : all.join(' or ') || '…' }]];
   });
   return Object.fromEntries(parts);
 }
 
 function describe(types: Reading['types']): string {
-  return [...types].map(([type, { fields }]) => `\n  ${type}: ${fields.slice(0, 12).join(', ')}`).join('');
+  const lines = [...types].map(([type, { fields }]) => `\n  ${type}: ${fields.slice(0, 12).join(', ')}`);
+  return lines.slice(0, MOST.types).join('');
 }
 
 function lineOf(given: PeerMessages, adapter: string): string {
-  const protos = given.protos?.map((file) => ({
-    [inspect.custom]: () => `new URL('${relative(adapter, String(file))}', import.meta.url)`,
-  }));
-  const peerMessages = { ...given, ...(protos && { protos }) };
-  return `  observation: ${inspect({ peerMessages }, { depth: null, breakLength: Number.POSITIVE_INFINITY, compact: true })},`;
+  const code = (text: string) => Object.assign(() => {}, { toString: () => text });
+  const protos = given.protos?.map((file) => {
+    const path = file instanceof URL ? fileURLToPath(file) : file;
+    return code(`new URL('${relative(adapter, path)}', import.meta.url)`);
+  });
+  const decoder = typeof given.decoder === 'function' ? code(given.decoder.name || 'decoder') : given.decoder;
+  return `  observation: ${sourceOf({ peerMessages: { ...given, decoder, ...(protos && { protos }) } })},`;
 }

@@ -41,6 +41,8 @@ export interface InjectorContext {
   readonly record: (event: FaultEvent) => void;
   /** Called before an injection, which is recorded only once it is probed. */
   readonly onBegin?: ((id: number, fault: Fault, timeUs: Micros) => void) | undefined;
+  /** Called before a heal. */
+  readonly onHeal?: ((id: number, timeUs: Micros) => void) | undefined;
   readonly members?: MemberChangeTracker;
   /** The nodes that have had a twin or amnesia. The run goes on if one of them does not come back. Default: none. */
   readonly traitors?: ReadonlySet<NodeId>;
@@ -265,6 +267,7 @@ export class FaultInjector {
     if (pauses && fault.kind === 'pause' && !heldAt) await pauses.beforeResume(fault.nodes);
     if (stageOf(fault) && injected.probe.confirmed) await this.takeBack(takenBy(fault));
     const beganUs = clock.nowUs();
+    this.context.onHeal?.(id, beganUs);
     if (hasTrait(fault.kind, 'kills')) for (const node of takenBy(fault)) this.restarting.set(node, id);
     const probe = await this.probing(
       fault,

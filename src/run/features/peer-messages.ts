@@ -7,15 +7,13 @@ import type { Micros } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import { decoderOf } from '../../systems/decoders/formats.js';
-import { checkedMapping } from '../../systems/raft-messages/mapping.js';
+import { mappingOf } from '../../systems/raft-messages/mapping.js';
 import { PeerReader } from '../../systems/raft-messages/peer-reader.js';
+import { CLOCK_ERROR_US } from '../faults/voter-timeline.js';
 import type { RunContext } from '../run-context.js';
 
 /** The most that the traces of all Raft groups take in a run's folder. */
 const MOST_SAVED_BYTES = 256 * 2 ** 20;
-
-/** A capture's times may differ from the run's by this much. */
-const CLOCK_ERROR_US = 100_000;
 
 /** A time in which the nodes may start without something that they had stored. */
 interface Forgetting {
@@ -26,7 +24,7 @@ interface Forgetting {
 
 /** Reads the messages between unchanged servers, and judges them by Raft's specification. It changes no event. */
 export function addPeerMessages(run: RunContext): void {
-  const { plan, hooks, members, hasGuests, folder, cutOff } = run;
+  const { plan, hooks, hasGuests, folder, cutOff } = run;
   const { system, systemOptions, options } = plan;
   const given = system.peerMessages?.(systemOptions);
   if (!given) return;
@@ -37,26 +35,21 @@ export function addPeerMessages(run: RunContext): void {
   const forgetting = new Map<number, Forgetting>();
   const badDisks = new Set<NodeId>();
   const ports = given.ports ?? nodeTraitsOf(system).image?.peerPorts ?? [];
-  const learners = nodes.length - Math.min(nodes.length, given.voters ?? nodes.length);
   const { shows } = options.schedule ?? {};
   let loadUs = Number.POSITIVE_INFINITY;
   let stoppedUs = Number.POSITIVE_INFINITY;
-  const fewestVoters = (timeUs: Micros): number => {
-    const { changes } = members;
-    const ofFaults = changes && timeUs >= changes.firstUs - CLOCK_ERROR_US ? changes.fewestVoters : nodes.length;
-    // After the history, the check of the idle cluster removes one member and adds it again.
-    const isProbed = timeUs >= stoppedUs && system.changeMembership !== undefined && !system.returnsEmpty;
-    return Math.min(ofFaults, nodes.length - Number(isProbed));
-  };
 
   const reader = new PeerReader({
     nodes,
     decoder: decoderOf(given),
-    mapping: checkedMapping(given.mapping ?? {}, `in \`peerMessages\` of system ${system.name}`),
+    mapping: mappingOf(given, system.name),
     ports: ports === 'all' ? [] : ports,
     durable: !weaknesses.kill,
     save: folder && ((file, line) => saved.add(file, line)),
-    fewestVoters: (timeUs) => fewestVoters(timeUs) - learners,
+    voters: given.voters,
+    votersAt: run.voters.at,
+    cannotShow: given.cannotShow,
+    endUs: () => stoppedUs,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
     syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
     loadUs: () => loadUs,

@@ -41,8 +41,12 @@ export function namedBody(value: unknown, name?: string): NamedMessage['body'] {
     if (key !== undefined && !WRAPPER.test(key)) names.push(key);
     const own = keys.filter((each) => each !== typeKey && each !== key).map((each) => [each, fields[each]]);
     // An envelope may have a field that it leaves empty, and that the message fills.
-    for (const each in body) if (body[each] || !(each in fields)) own.push([each, body[each]]);
-    body = Object.fromEntries(own);
+    const flags = Object.keys(body).filter((each) => typeof body[each] === 'boolean');
+    for (const each in body)
+      if (!(each in fields) || (body[each] && !flags.includes(each))) own.push([each, body[each]]);
+    // An envelope's `ok` may only say that the call has worked. The reader must not take it for Raft's answer.
+    const outer = flags.filter((each) => !(each in fields) && ('term' in fields || !('term' in body)));
+    body = Object.fromEntries(outer.length > 0 ? [...own, ['$envelope', outer]] : own);
   }
   body.type = names.length > 0 ? names.join('/') : undefined;
   return body;

@@ -16,7 +16,7 @@ import type { NameMapping } from '../raft-messages/mapping.js';
 import { raftObserver } from '../raft-messages/observer.js';
 
 /** The nodes' messages use the names from Maelstrom's tutorial. */
-const MAPPING: NameMapping = { entry: { command: ['command'] }, firstIndex: 1 };
+const MAPPING: NameMapping = { entry: { command: ['command'] }, firstIndex: 1, quorums: 'majority' };
 
 /** The option that names a user's checkout of the library. */
 export function sourceOption(library: string) {
@@ -62,7 +62,7 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
       connect(wires) {
         // The library's own transport bypasses the exchange. The adapter's `peerMessages` reads it.
         if (Object(options).transport === 'tcp') return new LibraryExchange(wires, speech, []);
-        const { nodes, workload, mayHaveFailedWrite } = wires;
+        const { nodes, workload, mayHaveFailedWrite, votersAt } = wires;
         const [save, implied] = [wires.save.bind(wires), impliedSteps(nodes)];
         const judge = raftObserver({
           nodes,
@@ -70,6 +70,7 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
           save,
           implied,
           mayHaveFailedWrite,
+          votersAt,
           mapping: MAPPING,
           durable: true,
         });

@@ -48,6 +48,7 @@ const MOST_UNANSWERED_VOTES = 64;
 export function peerMessages(): PeerMessages {
   const groups = new RaftGroups();
   return {
+    quorums: 'majority',
     decoder({ opener, listener }) {
       const read = routeReader();
       return (bytes, writer) =>

@@ -35,6 +35,8 @@ type Answer =
       readonly vote_granted?: boolean;
     };
 
+export const SEVERAL_LEADERS = 'openraft lets a term have several leaders, so Assay gives each a term of its own';
+
 /** A term of openraft can have several leaders, in the order of their ids. So 503 stands for term 5 under n3. */
 export function raftTerm(term: number, leader: number): number {
   return 100 * term + nodeNumberOf(leader);

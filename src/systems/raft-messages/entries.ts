@@ -3,8 +3,8 @@ import { isDeeperThan } from '../maelstrom/lines.js';
 import { type FieldFinder, type Fields, fieldsOf, wholeNumberIn } from './fields.js';
 
 export interface Entry {
-  readonly term?: number;
-  readonly digest?: number;
+  readonly term?: number | undefined;
+  readonly digest?: number | undefined;
 }
 
 /** Nesting limits: how deep to search an entry for a client's request, and how deeply a command may be nested. */
@@ -27,16 +27,18 @@ export class SentEntries {
    * that were sent before are skipped, provided that the first and the last of them are unchanged.
    *
    * @param first index of the first entry
+   * @param comparable drops a digest that must not be compared
    */
-  news(first: number, entries: readonly unknown[]): Entry[] {
+  news(first: number, entries: readonly unknown[], comparable: (entry: Entry, index: number) => Entry): Entry[] {
+    const read = (position: number): Entry => comparable(this.read(entries[position]), first + position);
     let old = 0;
     while (old < entries.length && this.known.has(first + old)) old++;
     const isSame = (position: number) => {
-      const [before, now] = [this.known.get(first + position), this.read(entries[position])];
+      const [before, now] = [this.known.get(first + position), read(position)];
       return before?.term === now.term && before?.digest === now.digest;
     };
     if (old > 0 && !(isSame(0) && isSame(old - 1))) old = 0;
-    const news = entries.slice(old).map((entry) => this.read(entry));
+    const news = entries.slice(old).map((_, position) => read(old + position));
     for (const [position, entry] of news.entries()) this.known.set(first + old + position, entry);
     if (this.known.size > MOST_KNOWN) this.known.clear();
     return news;

@@ -39,19 +39,51 @@ const WRAPPERS = ['payload', 'args', 'data', 'params'];
 /** The normalized names of fields that an envelope may have beside the wrapper. */
 const OF_ENVELOPES = /^(type|term|msgid|inreplyto|src|dest|from|to|id|(candidate|leader|node|sender)(id)?)$|time/;
 
-function isEnvelope(fields: Fields): boolean {
+const MOST_ENVELOPES = 3;
+
+const listIn = (value: unknown): readonly string[] => (Array.isArray(value) ? value : []);
+
+function isEnvelope(fields: Fields, inner: Fields): boolean {
+  const isFlag = (name: string, value: unknown) => value === true && (inner.has(name) || inner.has('term'));
   // Ignore empty fields: some nodes use one struct for all messages, and leave the unused fields empty.
-  return [...fields].every(([name, value]) => !value || WRAPPERS.includes(name) || OF_ENVELOPES.test(name));
+  return [...fields].every(
+    ([name, value]) => !value || WRAPPERS.includes(name) || OF_ENVELOPES.test(name) || isFlag(name, value),
+  );
 }
 
-/** The fields of a message's body, including those inside a wrapper such as `payload`. */
-export function unwrappedFields(body: unknown): Fields {
-  const fields = fieldsOf(body);
-  // If Raft's own fields are at the top level, an object such as `data` is not a wrapper but something else, for
-  // example a command.
-  const wraps = (inner: unknown) => isObject(inner) && (!fields.has('term') || isEnvelope(fields));
-  const wrapper = WRAPPERS.find((name) => wraps(fields.get(name)));
-  return wrapper === undefined ? fields : new Map([...fieldsOf(fields.get(wrapper)), ...fields]);
+/** Lists the flags that only an envelope has. They may say that the call worked, and not what Raft has answered. */
+const ENVELOPE = '$envelope';
+
+/** Whether the value fits a path's condition, as in `status=ok`. An omitted value is false or 0. */
+function equals(value: unknown, wanted: string): boolean {
+  return value ? String(value) === wanted : ['false', '0', ''].includes(wanted);
+}
+
+/** Where a message has a field: `last.index`. With `status=ok`, the field is whether that holds. */
+export class FieldPath {
+  readonly names: readonly string[];
+  private readonly wanted: string | undefined;
+
+  constructor(text: string) {
+    const [path = '', wanted] = text.split(/=(.*)/s);
+    this.names = path.split('.').map(normalizeName);
+    this.wanted = wanted;
+  }
+
+  read(fields: Fields): unknown {
+    const { names, wanted } = this;
+    let value = fields.get(names[0] as string);
+    for (let depth = 1; depth < names.length; depth++) {
+      const isType = depth === 1 && names[0] === 'type' && typeof value === 'string';
+      value = fieldsOf(isType ? namesInType(value as string) : value).get(names[depth] as string);
+    }
+    return wanted === undefined ? value : equals(value, wanted);
+  }
+}
+
+/** A server's type is a path of names, such as `/tablets/7/append`. */
+export function namesInType(type: string): string[] {
+  return type.split(/[/.:]+/).filter((name) => name !== '');
 }
 
 /** Finds Raft's types and fields in a node's messages. */
@@ -59,7 +91,8 @@ export class FieldFinder {
   /** The fields in the user's mapping that have not occurred in any message so far: "AppendEntries.leaderCommit". */
   readonly unused = new Set<string>();
   private readonly kinds = new Map<string, MessageKind[]>();
-  private readonly paths = new Map<MappedPart, Map<string, readonly (readonly string[])[]>>();
+  private readonly paths = new Map<MappedPart, Map<string, readonly FieldPath[]>>();
+  private readonly termPaths: readonly FieldPath[];
   private readonly known = new Map<MappedPart, ReadonlySet<string>>();
 
   /** @param ofServers whether the messages are those of servers, and not of Maelstrom nodes */
@@ -67,6 +100,7 @@ export class FieldFinder {
     readonly mapping: NameMapping,
     readonly ofServers = false,
   ) {
+    const ofGroups = (mapping.groups ?? []).map((path) => new FieldPath(path));
     for (const part of [...MESSAGE_KINDS, 'entry'] as const) {
       const given: Readonly<Record<string, readonly string[] | undefined>> = mapping[part] ?? {};
       const more: Readonly<Record<string, readonly string[]>> = (ofServers && SERVER_NAMES[part]) || {};
@@ -74,13 +108,56 @@ export class FieldFinder {
       const { type = [], ...fields } = { ...Object.fromEntries(usual), ...given } as Record<string, readonly string[]>;
       if (part !== 'entry') for (const name of type) this.kinds.set(normalizeName(name), [...this.kindsOf(name), part]);
       const paths = Object.entries(fields).map(
-        ([field, all]) => [field, all.map((path) => path.split('.').map(normalizeName))] as const,
+        ([field, all]) => [field, all.map((path) => new FieldPath(path))] as const,
       );
       this.paths.set(part, new Map(paths));
-      this.known.set(part, new Set(paths.flatMap(([, all]) => all.flat())));
+      this.known.set(part, new Set([...paths.flatMap(([, all]) => all), ...ofGroups].flatMap(({ names }) => names)));
       // `preVote` is never reported as unused, because a run may have no pre-vote.
       for (const field in given) if (field !== 'type' && field !== 'preVote') this.unused.add(`${part}.${field}`);
     }
+    this.termPaths = MESSAGE_KINDS.flatMap((kind) => this.paths.get(kind)?.get('term') ?? []);
+  }
+
+  /** The fields of a message's body, with those inside its envelopes. The message's own fields prevail. */
+  unwrap(body: Readonly<Record<string, unknown>>): Fields {
+    let fields = fieldsOf(body);
+    // A snapshot has the term of its last entry in an inner object.
+    const mayWrap = (name: string) => WRAPPERS.includes(name) || !/snap/i.test(String(body.type));
+    for (let [level, depth] = [fields, 0]; depth < MOST_ENVELOPES; depth++) {
+      const inner = this.wrapped(level, mayWrap);
+      if (inner === undefined) break;
+      const isOwn = (name: string) => !this.hasTerm(level) || this.hasTerm(inner) || inner.has(name);
+      const flags = [...fields].flatMap(([name, value]) => (typeof value === 'boolean' && isOwn(name) ? name : []));
+      const kept = [...fields].filter(([name, value]) => !inner.has(name) || (value && OF_ENVELOPES.test(name)));
+      const outer = [...listIn(fields.get(ENVELOPE)), ...flags].filter((name) => !inner.has(normalizeName(name)));
+      fields = new Map([...inner, ...kept, [ENVELOPE, outer]]);
+      level = inner;
+    }
+    return fields;
+  }
+
+  /** The fields without the flags of envelopes. */
+  withoutEnvelope(fields: Fields): Fields {
+    const flags = listIn(fields.get(ENVELOPE)).map(normalizeName);
+    return flags.length === 0 ? fields : new Map([...fields].filter(([name]) => !flags.includes(name)));
+  }
+
+  private wrapped(level: Fields, mayWrap: (name: string) => boolean): Fields | undefined {
+    const hasTerm = this.hasTerm(level);
+    const holdsTerm = (fields: Fields, depth: number): boolean =>
+      this.hasTerm(fields) ||
+      (depth > 0 && [...fields.values()].some((each) => isObject(each) && holdsTerm(fieldsOf(each), depth - 1)));
+    for (const [name, value] of level) {
+      if (!isObject(value) || (hasTerm && !WRAPPERS.includes(name)) || !mayWrap(name)) continue;
+      const inner = fieldsOf(value);
+      // Beside Raft's own fields, an object such as `data` is no wrapper but something else, for example a command.
+      if (hasTerm ? isEnvelope(level, inner) : WRAPPERS.includes(name) || holdsTerm(inner, 1)) return inner;
+    }
+    return undefined;
+  }
+
+  private hasTerm(fields: Fields): boolean {
+    return fields.has('term') || this.termPaths.some((path) => path.read(fields) !== undefined);
   }
 
   /** The kinds of Raft message that this type may stand for. A request and its response may share a type. */
@@ -91,8 +168,7 @@ export class FieldFinder {
   /** Undefined if the field is missing or null. */
   get<Name extends MappedPart>(fields: Fields, part: Name, field: FieldOf<Name>): unknown {
     for (const path of this.paths.get(part)?.get(field as string) ?? []) {
-      let value = fields.get(path[0] as string);
-      for (let depth = 1; depth < path.length; depth++) value = fieldsOf(value).get(path[depth] as string);
+      const value = path.read(fields);
       if (value === undefined) continue;
       if (this.unused.size > 0) this.unused.delete(`${part}.${field as string}`);
       return value ?? undefined;
@@ -102,7 +178,7 @@ export class FieldFinder {
 
   /** Whether this normalized name is one of Raft's fields, or a wrapper around them. */
   knows(part: MappedPart, name: string): boolean {
-    return this.known.get(part)?.has(name) === true || WRAPPERS.includes(name);
+    return this.known.get(part)?.has(name) === true || WRAPPERS.includes(name) || name === ENVELOPE;
   }
 }
 

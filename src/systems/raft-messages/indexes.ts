@@ -1,8 +1,19 @@
+import type { NameMapping } from './mapping.js';
+
 /**
  * Whether an index field can have this value for an empty log: usually 0, but -1 if entries start at 0, and 1 if the
  * log starts with a dummy entry.
  */
 const isBase = (value: number | undefined): value is number => value !== undefined && value >= -1 && value <= 1;
+
+interface RequestFacts {
+  readonly term: number;
+  /** The last index in the request. */
+  readonly end?: number;
+  readonly hasEntries?: boolean;
+  /** Whether it shows nothing of the log. Some nodes put a constant there. */
+  readonly isBare?: boolean;
+}
 
 /**
  * Converts a node's log indexes to those of a trace. Nodes count from -1, 0 or 1, and some send a length in one field
@@ -12,14 +23,21 @@ const isBase = (value: number | undefined): value is number => value !== undefin
 export class IndexConverter {
   /** The last index of an empty log, as the trace counts it. */
   private origin: number | undefined;
-  private readonly bases: { last?: number; previous?: number; heartbeat?: number; commit?: number; match?: number } =
-    {};
+  private readonly bases: { last?: number; previous?: number; heartbeat?: number; match?: number } = {};
+  /** The highest index that a leader has sent. */
+  highest = 0;
+  /** The first commit index and the lowest, as the nodes count. */
+  private commits: { readonly first: number; lowest: number } | undefined;
+  /** The end of the latest leader's log, as far as it has sent it. */
+  private leader = { term: 0, end: 0 };
+  /** Positive if commit indexes have lain just past the log's end, as a length does, and negative if they were at the end. */
+  pastTheEnd = 0;
 
-  /** @param firstIndex the index of the first real entry, if the user has given it */
-  constructor(firstIndex?: number) {
+  constructor(private readonly mapping: Pick<NameMapping, 'firstIndex' | 'commitIsLength'>) {
+    const { firstIndex } = mapping;
     if (firstIndex === undefined) return;
     const base = firstIndex - 1;
-    this.bases = { last: base, previous: base, commit: base, match: base };
+    this.bases = { last: base, previous: base, match: base };
     this.origin = Math.max(0, base);
   }
 
@@ -62,23 +80,61 @@ export class IndexConverter {
   }
 
   /**
-   * Converts a commit index. Its initial value may lie below the log's base, as in Maelstrom's tutorial. If it lies
-   * above, the field is a count of entries.
+   * Converts a commit index. Its initial value may lie below the log's base, as in Maelstrom's tutorial.
    */
-  leaderCommit(value: number | undefined): number | undefined {
-    const { bases } = this;
-    bases.commit ??= Math.min(1, value ?? 0);
+  leaderCommit(
+    value: number | undefined,
+    { term, end = 0, hasEntries = false, isBare = true }: RequestFacts,
+  ): number | undefined {
+    const { commitIsLength } = this.mapping;
+    if (term >= this.leader.term)
+      this.leader = { term, end: Math.max(end, term === this.leader.term ? this.leader.end : 0) };
+    if (!isBare || value) {
+      this.commits ??= { first: value ?? 0, lowest: value ?? 0 };
+      this.commits.lowest = Math.min(this.commits.lowest, value ?? 0);
+    }
     if (value === undefined) return undefined;
-    const base = Math.max(bases.commit, bases.previous ?? bases.last ?? 0);
-    return value <= base ? 0 : this.counted(value, base);
+    const base = this.base + Number(commitIsLength === true);
+    // If the first entry has the index 0, a commit index that begins at 0 says nothing until it grows.
+    const isInitial = value <= base || (commitIsLength === false && value === 0 && this.commits?.first === 0);
+    const index = isInitial ? 0 : this.counted(value, base);
+    const last = this.leader.end;
+    // Under load, a length is often at the end too. A commit index never lies past it, unless it merely began at 0.
+    if (!hasEntries && term === this.leader.term && last > this.empty)
+      this.pastTheEnd += index === last + 1 ? 10 : -Number(index === last);
+    return index;
+  }
+
+  /** If the commit index may be a length, because it begins one above the log's base: the likelier line of a mapping. */
+  get lineForCommits(): NameMapping | undefined {
+    const { base, bases, mapping, commits } = this;
+    const isOpen = mapping.commitIsLength === undefined && mapping.firstIndex === undefined;
+    if (!isOpen || base > 0 || commits?.lowest !== base + 1) return undefined;
+    if (this.pastTheEnd > 0) return { commitIsLength: true };
+    return base === 0 && !bases.last && !bases.match ? { firstIndex: 1 } : { commitIsLength: false };
+  }
+
+  /** Whether a value can be an index after `index`, or the next index, in a log that some leader has sent. */
+  mayExceed(index: number, value: unknown): boolean {
+    return typeof value === 'number' && value + this.shift > index && value + this.shift <= this.highest + 1;
+  }
+
+  /** Whether a value can be an index that keeps up with the logs, as a commit index does. */
+  keepsUp(value: unknown): boolean {
+    return this.mayExceed(this.highest / 2 - 2, value);
   }
 
   /** @param end the last index that is acknowledged, if the request is known and has entries */
   matchIndex(value: number, end: number | undefined): number | undefined {
     const { bases } = this;
-    const base = bases.previous === undefined ? value : end === undefined ? undefined : value - (end - this.empty);
-    if (isBase(base)) bases.match ??= base;
+    const known = end ?? (value + this.shift === this.highest + 1 ? this.highest : undefined);
+    const base = bases.previous === undefined ? value : known === undefined ? undefined : value - (known - this.empty);
+    if (isBase(base) || base === this.base + 1) bases.match ??= base;
     return this.counted(value, Math.max(bases.match ?? -1, bases.previous ?? -1));
+  }
+
+  private get base(): number {
+    return this.bases.previous ?? this.bases.heartbeat ?? this.bases.last ?? 0;
   }
 
   private counted(value: number, base: number): number | undefined {

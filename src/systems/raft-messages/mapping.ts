@@ -1,4 +1,5 @@
-import { AssayError, messageOf, z } from 'assay/plugin';
+import { AssayError, messageOf, type PeerMessages, z } from 'assay/plugin';
+import { isObject } from '../maelstrom/lines.js';
 
 /** Raft's messages, as a trace names them. */
 export const MESSAGE_KINDS = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'] as const;
@@ -7,6 +8,12 @@ export type MessageKind = (typeof MESSAGE_KINDS)[number];
 const names = z
   .union([z.string().min(1), z.array(z.string().min(1)).min(1)], 'give a name, or a list of names')
   .transform((given) => [given].flat())
+  .optional();
+
+const quorumSize = z
+  .union([z.int().min(1), z.custom<(voters: number) => number>((value) => typeof value === 'function')], {
+    error: 'give a number of nodes, or a function of the number of voters',
+  })
   .optional();
 
 const mappingSchema = z.strictObject({
@@ -27,9 +34,20 @@ const mappingSchema = z.strictObject({
   AppendEntriesResponse: z.strictObject({ type: names, term: names, success: names, matchIndex: names }).optional(),
   entry: z.strictObject({ term: names, command: names }).optional(),
   firstIndex: z.int('give the index of the first real entry: 0, 1 or 2').min(0).max(2).optional(),
+  commitIsLength: z.boolean().optional(),
+  heartbeat: names,
+  ignore: names,
+  // An adapter gives these three beside its `mapping`.
+  groups: z.union([names, z.tuple([]).transform((): string[] => [])]).optional(),
+  witnesses: z.array(z.string()).optional(),
+  quorums: z
+    .union([z.strictObject({ election: quorumSize, commit: quorumSize }), z.literal('majority')], {
+      error: "give 'majority', or the sizes `election` and `commit`",
+    })
+    .optional(),
 });
 
-/** A node's names for the types and fields of Raft's messages, where they differ from {@link DEFAULT_NAMES}. */
+/** How to read a node's messages: its names where they differ from {@link DEFAULT_NAMES}, and its variant of Raft. */
 export type NameMapping = z.output<typeof mappingSchema>;
 export type MappedPart = MessageKind | 'entry';
 export type FieldOf<Name extends MappedPart> = Name extends MappedPart ? keyof NonNullable<NameMapping[Name]> : never;
@@ -92,6 +110,7 @@ export const SERVER_NAMES: { readonly [Name in MappedPart]?: Partial<(typeof DEF
   AppendEntriesResponse: { type: suffixed(['append_log', 'append_logs'], ANSWERS), success: ['accepted'] },
 };
 
+const QUORUMS = { election: 0, commit: 0 };
 const EXAMPLE = '{"AppendEntries": {"type": "replicate", "leaderCommit": "committed"}}';
 const WAY_OUT = `A mapping lists the message and field names that differ from Maelstrom's tutorial, such as ${EXAMPLE}.`;
 
@@ -123,10 +142,46 @@ export function checkedMapping(json: unknown, file: string): NameMapping {
   if (issue?.code !== 'unrecognized_keys') {
     throw new AssayError('bad-file', `the mapping ${file}: ${path || 'the whole file'}: ${issue?.message}`, WAY_OUT);
   }
-  const known = Object.keys(path === '' ? mappingSchema.shape : DEFAULT_NAMES[path as MappedPart]).join(', ');
+  const known = Object.keys(path === '' ? mappingSchema.shape : (DEFAULT_NAMES[path as MappedPart] ?? QUORUMS)).join(
+    ', ',
+  );
   throw new AssayError(
     'bad-file',
     `the mapping ${file} has the unknown field ${path === '' ? '' : `${path}.`}${issue.keys[0]}`,
     `In a mapping, each key is a name from Raft, and its value is the name that your node uses. ${path || 'A mapping'} may have: ${known}.`,
   );
+}
+
+/** The mapping of an adapter's `peerMessages`, with the fields that stand beside it. */
+export function mappingOf({ mapping, groups, witnesses, quorums }: PeerMessages, system: string): NameMapping {
+  const declared = Object.entries({ groups, witnesses, quorums }).filter(([, value]) => value !== undefined);
+  return checkedMapping({ ...mapping, ...Object.fromEntries(declared) }, `in \`peerMessages\` of system ${system}`);
+}
+
+/** Adds lines to a mapping. Lists of names grow. */
+export function withLines(mapping: NameMapping, lines: readonly NameMapping[]): NameMapping {
+  const merged = (one: unknown, other: unknown): unknown => {
+    if (Array.isArray(one) && Array.isArray(other)) return [...new Set([...one, ...other])];
+    if (!isObject(one) || !isObject(other)) return other;
+    const news = Object.entries(other).map(([name, value]) => [name, merged(one[name], value)]);
+    return { ...one, ...Object.fromEntries(news) };
+  };
+  return lines.reduce(merged, mapping) as NameMapping;
+}
+
+/** The fields of `peerMessages` that give this mapping, as a user would write them. */
+export function adapterFieldsOf({ groups, witnesses, quorums, ...names }: NameMapping): Partial<PeerMessages> {
+  const fields = { ...(Object.keys(names).length > 0 && { mapping: names }), groups };
+  const brief = JSON.stringify(fields, (_, value) => (Array.isArray(value) && value.length === 1 ? value[0] : value));
+  return { ...JSON.parse(brief), ...(witnesses && { witnesses }), ...(quorums && { quorums }) };
+}
+
+/** Source code for a value, on one line. */
+export function sourceOf(value: unknown): string {
+  if (Array.isArray(value)) return value.length === 0 ? '[]' : `[ ${value.map(sourceOf).join(', ')} ]`;
+  if (typeof value === 'string') return `'${value.replace(/['\\]/g, '\\$&')}'`;
+  if (!isObject(value)) return String(value);
+  return `{ ${Object.entries(value)
+    .map(([name, each]) => `${name}: ${sourceOf(each)}`)
+    .join(', ')} }`;
 }

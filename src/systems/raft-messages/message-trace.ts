@@ -1,5 +1,6 @@
 import type { CheckResult, Link, Micros, NodeId, PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plugin';
-import { type PartialTraceEvent, raftTraceSpecification, type Wires } from 'assay/plugin';
+import { type PartialTraceEvent, raftTraceSpecification, type TraceHeader, type Wires } from 'assay/plugin';
+import type { TraceEvidence } from '../../core/contracts/trace-specification.js';
 import { TraceFile } from './trace-file.js';
 
 /** The checker remembers every term. Beyond this many, further messages are not checked. */
@@ -12,7 +13,8 @@ export interface TraceSettings {
   /** Whether the nodes are meant to keep their state in a restart. */
   readonly durable?: boolean;
   /** See the trace's header. */
-  readonly namesProperties?: true;
+  readonly isStrict?: boolean | undefined;
+  readonly quorums?: NonNullable<TraceHeader['network']>['quorums'];
   /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** Gets each event of the trace. */
@@ -28,13 +30,18 @@ export class MessageTrace {
   /** @param name the file in the run's folder */
   constructor(
     private readonly settings: TraceSettings,
-    name = 'raft-messages.ndjson',
+    name: string,
   ) {
-    const { nodes, durable = false, namesProperties, save, mayHaveFailedWrite } = settings;
-    this.file = new TraceFile(name, { nodes, network: { durable, ...(namesProperties && { namesProperties }) } }, save);
+    const { nodes, durable = false, isStrict, quorums, save, mayHaveFailedWrite } = settings;
+    const network = { durable, namesProperties: true, ...(isStrict && { isStrict }), ...(quorums && { quorums }) };
+    this.file = new TraceFile(name, { nodes, network }, save);
     const survey = raftTraceSpecification.survey();
     survey.finish({ header: this.file.header, hidesMessages: true, doubtful: [], inRunTime: true, mayHaveFailedWrite });
     this.checker = survey.partialChecker(nodes);
+  }
+
+  get nodes(): readonly NodeId[] {
+    return this.settings.nodes;
   }
 
   get isFull(): boolean {
@@ -59,5 +66,9 @@ export class MessageTrace {
 
   conclude(): CheckResult {
     return this.checker.conclude(0);
+  }
+
+  evidence(): TraceEvidence {
+    return this.checker.evidence?.() as TraceEvidence;
   }
 }

@@ -6,14 +6,14 @@ export type Request = Extract<PartialMessage, { readonly type: 'RequestVote' | '
 const MOST = 4096;
 
 /** The requests delivered to one process, keyed by what identifies them in a response. */
-export class OpenRequests {
+export class OpenRequests<Asked = Request> {
   /**
    * `request` is undefined while several open requests share a key, which happens because a restarted node reuses its
    * `msg_id`s.
    */
-  private readonly byKey = new Map<string, { request: Request | undefined; waiting: number }>();
+  private readonly byKey = new Map<string, { request: Asked | undefined; waiting: number }>();
 
-  delivered(key: string, request: Request): void {
+  delivered(key: string, request: Asked): void {
     const open = this.byKey.get(key);
     if (open === undefined) this.byKey.set(key, { request, waiting: 1 });
     else {
@@ -25,13 +25,17 @@ export class OpenRequests {
   }
 
   /** The request that a response with this key would answer, if that is unambiguous. */
-  peek(key: string): Request | undefined {
+  peek(key: string): Asked | undefined {
     return this.byKey.get(key)?.request;
   }
 
-  answered(key: string): Request | undefined {
+  answered(key: string): Asked | undefined {
     const open = this.byKey.get(key);
     if (open !== undefined && --open.waiting === 0) this.byKey.delete(key);
     return open?.request;
   }
+}
+
+export function isId(value: unknown): value is number | string {
+  return typeof value === 'number' || (typeof value === 'string' && value !== '' && value.length < 100);
 }

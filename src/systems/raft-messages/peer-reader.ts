@@ -1,33 +1,39 @@
 import type { CheckResult, ConnectionEnd, ConnectionReader, DecodedMessage, Link, Micros, NodeId } from 'assay/plugin';
-import { messageOf, type PartialMessage, type PeerConnection, type PeerDecoder, type PeerTraffic } from 'assay/plugin';
-import { MessageCoverage } from '../../conformance/raft/reach/message-coverage.js';
-import { type GroupSettings, type MessageInFlight, PeerGroup } from './peer-group.js';
-import { type Gap, verdictOnPeers } from './peer-verdict.js';
+import { count, enumerated, messageOf, type PartialMessage, type PeerConnection, showTime } from 'assay/plugin';
+import type { VotersAt } from '../../core/contracts/member-changes.js';
+import type { PeerDecoder, PeerTraffic } from '../../core/contracts/peer-messages.js';
+import { isObject } from '../maelstrom/lines.js';
+import type { TrackedMessage } from '../maelstrom/message.js';
+import type { Doubt } from './doubts.js';
+import { type CheckSettings, MessageCheck } from './message-check.js';
+import type { Written } from './traffic.js';
 
-/** The most Raft groups that are checked. */
-const MOST_GROUPS = 500;
 /** The most unanswered requests that are remembered for one end of a connection. */
 const MOST_REQUESTS = 4096;
 const NUMBERS = ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit', 'matchIndex', 'lastLogIndex', 'lastLogTerm'];
 
-export interface ReaderSettings extends GroupSettings {
+export interface ReaderSettings extends Omit<CheckSettings, 'ofServers'> {
   readonly decoder: PeerDecoder;
   /** The ports whose connections are read. Empty: all. */
   readonly ports: readonly number[];
   /** Whether a node that starts at this time may have lost what it had stored. */
   mayHaveForgotten(node: NodeId, timeUs: Micros): boolean;
-  /** A rule whose violation a stored schedule shows. It stays a violation, even if it is no safety property. */
-  readonly storedRule?: string | undefined;
+  readonly votersAt?: VotersAt | undefined;
+  /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
+  readonly syncsOf?: ((node: NodeId) => number) | undefined;
   readonly onMessage?: ((timeUs: Micros, link: Link, message: PartialMessage) => void) | undefined;
 }
 
 /** What one end of a connection has written. */
 class Outgoing {
   bytes = 0;
+  /** How many of them belong to complete messages. */
+  readBytes = 0;
   /** Each message can be read once more than `after` bytes have arrived. */
-  readonly inFlight: { readonly after: number; readonly sent: MessageInFlight }[] = [];
+  readonly inFlight: { readonly after: number; readonly written: Written }[] = [];
   /** The numbers of the unanswered requests, by their `asks`. */
   readonly requests = new Map<number | string, number>();
+  last: Written | undefined;
 
   constructor(readonly link: Link) {}
 }
@@ -37,61 +43,101 @@ type OpenConnection = Record<ConnectionEnd, Outgoing> & { read?: ConnectionReade
 /** Decodes the traffic between unchanged servers, and checks the messages of each Raft group against the specification. */
 export class PeerReader {
   private readonly connections = new WeakMap<PeerConnection, OpenConnection>();
-  private readonly groups = new Map<string | undefined, PeerGroup>();
-  private readonly coverage = new MessageCoverage();
+  private readonly check: MessageCheck;
   private messages = 0;
   private bytes = 0;
-  /** Nothing is checked after it, because any missed message could explain what follows. */
-  private gap: Gap | undefined;
+  /** Nothing is checked after it, because any missed message could explain what follows. It continues "Not checked: ". */
+  private gap: string | undefined;
 
-  constructor(private readonly settings: ReaderSettings) {}
+  /** @throws AssayError if the declared quorums do not fit the cluster */
+  constructor(private readonly settings: ReaderSettings) {
+    this.check = new MessageCheck({ ...settings, ofServers: true });
+  }
 
   observe(timeUs: Micros, traffic: PeerTraffic): void {
+    const { check, settings } = this;
     if (this.gap !== undefined) return;
     if (traffic.kind === 'lost') this.stop(timeUs, traffic.reason);
-    else if (traffic.kind === 'started') {
-      const mayHaveForgotten = this.settings.mayHaveForgotten(traffic.node, timeUs);
-      for (const group of this.groups.values()) group.started(timeUs, traffic.node, mayHaveForgotten);
-    } else if (traffic.kind === 'written') this.written(timeUs, traffic);
+    else if (traffic.kind === 'started')
+      check.observe({ ...traffic, timeUs, mayHaveForgotten: settings.mayHaveForgotten(traffic.node, timeUs) });
+    else if (traffic.kind === 'written') this.written(timeUs, traffic);
     else {
       const { inFlight = [] } = this.connections.get(traffic.connection)?.[traffic.writer] ?? {};
       const late = inFlight.findIndex(({ after }) => after >= traffic.bytes);
-      for (const { sent } of inFlight.splice(0, late < 0 ? inFlight.length : late)) sent.group.delivered(timeUs, sent);
+      for (const { written } of inFlight.splice(0, late < 0 ? inFlight.length : late))
+        check.observe({ kind: 'delivered', timeUs, written, syncs: settings.syncsOf?.(written.link.to) });
     }
   }
 
   /** @param reason continues "Not checked: " */
   stop(timeUs: Micros, reason: string): void {
-    this.gap ??= { timeUs, reason };
+    this.gap ??= `at ${showTime(timeUs)}, ${reason}`;
   }
 
+  /** @throws Error if the checker itself has failed */
   conclude(): CheckResult {
-    const { bytes, gap, groups, settings } = this;
-    const check = verdictOnPeers({ ...settings, groups: [...groups.values()], bytes, gap });
-    return check.facts.judged ? { ...check, coverage: this.coverage.conclude() } : check;
+    return this.examine().check;
+  }
+
+  /** The result, with all that leaves a property in doubt or could do so in another run. */
+  examine(): { readonly check: CheckResult; readonly doubts: readonly Doubt[] } {
+    const { check, doubts } = this.check.conclude(this.whyUnread());
+    const { facts, ...result } = check as CheckResult;
+    return { check: { ...result, facts: { ...facts, 'bytes between servers': this.bytes } }, doubts };
+  }
+
+  private whyUnread(): string | undefined {
+    const { nodes, ports } = this.settings;
+    if (this.gap !== undefined) return this.gap;
+    if (nodes.length === 1) return 'a single node sends no messages';
+    const where =
+      ports.length === 0 ? '' : ` on ${ports.length > 1 ? 'ports' : 'port'} ${enumerated(ports.map(String))}`;
+    if (this.bytes === 0) return `Assay saw no traffic between the nodes${where}`;
+    return this.messages === 0 ? `the decoder found no message in ${count(this.bytes, 'byte')}` : undefined;
   }
 
   private written(timeUs: Micros, traffic: Extract<PeerTraffic, { readonly kind: 'written' }>): void {
     const { connection, writer, bytes, isFormer = false } = traffic;
     const { opener, listener, port } = connection;
-    const { ports, decoder } = this.settings;
-    if (ports.length > 0 && !ports.includes(port)) return;
+    const { check, settings } = this;
     const open = this.connections.get(connection) ?? this.open(connection);
-    const own = open[writer];
-    const after = own.bytes;
+    const [own, other] = [open[writer], open[writer === 'opener' ? 'listener' : 'opener']];
+    const { link, bytes: after } = own;
+    if (settings.ports.length > 0 && !settings.ports.includes(port))
+      return void check.observe({ kind: 'unread', link, port });
     own.bytes += bytes.length;
     this.bytes += bytes.length;
+    const cannotRead = (why: string): void =>
+      this.stop(timeUs, `a connection from ${opener} to port ${port} of ${listener} could not be read: ${why}`);
+    let messages: readonly DecodedMessage[];
     try {
       if (after === 0 && beginsTls(bytes)) throw new Error('it is encrypted with TLS');
-      open.read ??= decoder(connection);
-      for (const decoded of open.read(bytes, writer)) {
-        const sent = this.sent(timeUs, decoded, own, open[writer === 'opener' ? 'listener' : 'opener'], isFormer);
-        if (sent !== undefined) own.inFlight.push({ after, sent });
-      }
+      open.read ??= settings.decoder(connection);
+      messages = open.read(bytes, writer);
+      messages.forEach(requireWellFormed);
     } catch (error) {
-      const why = messageOf(error).slice(0, 200).replace(/\.$/, '');
-      this.stop(timeUs, `a connection from ${opener} to port ${port} of ${listener} could not be read: ${why}`);
+      return void cannotRead(messageOf(error).slice(0, 200).replace(/\.$/, ''));
     }
+    for (const decoded of messages) {
+      const numbers = this.numbersOf(decoded, own, other);
+      const isExact = 'raft' in decoded;
+      const written: Written = {
+        ...{ kind: 'written', timeUs, link, port, isFormer, group: decoded.group, readings: [] },
+        envelope: isExact ? undefined : envelopeOf(link, decoded, numbers),
+        raft: isExact ? numbered(decoded.raft, numbers) : undefined,
+        voters: isExact ? decoded.voters : undefined,
+        request: writer === 'listener' ? other.last : undefined,
+        syncs: settings.syncsOf?.(link.from),
+        members: settings.votersAt?.(timeUs, link.from),
+      };
+      check.observe(written, (own.bytes - own.readBytes) / messages.length);
+      if (check.plain.stop) return void cannotRead(check.plain.stop.why);
+      if (!written.request) own.last = written;
+      own.inFlight.push({ after, written });
+      const [sent] = written.readings;
+      if (sent) settings.onMessage?.(timeUs, link, sent.message);
+    }
+    if (messages.length > 0) own.readBytes = own.bytes;
   }
 
   private open(connection: PeerConnection): OpenConnection {
@@ -104,34 +150,34 @@ export class PeerReader {
     return open;
   }
 
-  private sent(
-    timeUs: Micros,
-    decoded: DecodedMessage,
-    { link, requests }: Outgoing,
-    other: Outgoing,
-    isFormer: boolean,
-  ): MessageInFlight | undefined {
-    const { asks, answers } = decoded;
-    requireWellFormed(decoded);
+  private numbersOf({ asks, answers }: DecodedMessage, { requests }: Outgoing, other: Outgoing): MessageNumbers {
     const numbers = { own: ++this.messages, request: answers === undefined ? undefined : other.requests.get(answers) };
     if (answers !== undefined) other.requests.delete(answers);
     if (asks !== undefined && requests.set(asks, numbers.own).size > MOST_REQUESTS)
       requests.delete(requests.keys().next().value as number | string);
-    const group = this.groupOf(decoded.group);
-    if (group.trace.isFull) throw new Error('the run has too many terms');
-    const sent = group.sent(timeUs, link, decoded, numbers, isFormer);
-    if (sent !== undefined) this.settings.onMessage?.(timeUs, link, sent.message);
-    return sent;
+    return numbers;
   }
+}
 
-  private groupOf(name: string | undefined): PeerGroup {
-    const known = this.groups.get(name);
-    if (known !== undefined) return known;
-    if (this.groups.size >= MOST_GROUPS) throw new Error(`the servers have more than ${MOST_GROUPS} Raft groups`);
-    const group = new PeerGroup(name, { ...this.settings, onEvent: (event) => this.coverage.observe(event) });
-    this.groups.set(name, group);
-    return group;
-  }
+/** The numbers that the reader has given to a message, and to the request that it answers. */
+interface MessageNumbers {
+  readonly own: number;
+  readonly request: number | undefined;
+}
+
+function envelopeOf(
+  { from, to }: Link,
+  { body, asks }: Extract<DecodedMessage, { readonly body: unknown }>,
+  { own, request }: MessageNumbers,
+): TrackedMessage {
+  const ids = { ...(asks !== undefined && { msg_id: own }), ...(request !== undefined && { in_reply_to: request }) };
+  return { id: own, writer: from, src: from, dest: to, body: { ...body, ...ids } };
+}
+
+function numbered(message: PartialMessage, { own, request }: MessageNumbers): PartialMessage {
+  if (message.type === 'RequestVote' || message.type === 'AppendEntries') return { ...message, rpcNumber: own };
+  const isAnswer = message.type === 'RequestVoteResponse' || message.type === 'AppendEntriesResponse';
+  return isAnswer && request !== undefined ? { ...message, rpcNumber: request } : message;
 }
 
 /** Catches a mistake of a decoder, or damaged bytes, before they become a false alarm. */
@@ -139,6 +185,9 @@ function requireWellFormed(decoded: DecodedMessage): void {
   if ('body' in decoded) return;
   if (!('raft' in decoded)) throw new Error('the decoder returned neither `body` nor `raft`');
   const fields: Readonly<Record<string, unknown>> = decoded.raft;
+  const { entries = [] } = fields;
+  if (!Array.isArray(entries) || !entries.every(isObject))
+    throw new Error('the decoder returned entries that are no list of objects');
   for (const name of NUMBERS) {
     const value = fields[name];
     if ((value === undefined && name !== 'term') || (Number.isSafeInteger(value) && (value as number) >= 0)) continue;

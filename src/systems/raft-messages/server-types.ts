@@ -1,46 +1,30 @@
 import type { TrackedMessage } from '../maelstrom/message.js';
-import { type FieldFinder, type Fields, fieldsOf, normalizeName } from './fields.js';
+import { type FieldFinder, type Fields, fieldsOf, namesInType, normalizeName } from './fields.js';
 import type { MessageKind } from './mapping.js';
-import type { UnmappedFields } from './unmapped-fields.js';
 
 /** What servers put around the name of a message, as in `HandleAppendEntries`. */
 const AFFIXES =
   /^(handle|stream|on|process|send|receive|recv|rpc|msg|raft)+|(handler|msg|message|rpc|stream|pipeline)$/g;
 const MOST_TYPES = 1000;
 
-interface ReadType {
-  readonly kinds: readonly MessageKind[];
-  /** The names that Assay does not know, which may name a Raft group or a pre-vote. */
-  readonly rest: string;
-}
-
 /** Recognizes the types of a server's messages. A type is a path of names, such as `Raft.Step/MsgVote`, or is missing. */
 export class ServerTypes {
-  private readonly types = new Map<string, ReadType>();
-  /** By link and kind: the `rest` of the first message. */
-  private readonly rests = new Map<string, string>();
+  private readonly types = new Map<string, readonly MessageKind[]>();
   /** Whether a vote has had a field for its outcome that no acknowledgement has. */
   private votesDiffer = false;
 
-  constructor(
-    private readonly names: FieldFinder,
-    private readonly others: UnmappedFields,
-  ) {}
+  constructor(private readonly names: FieldFinder) {}
 
   /** @param answersRaft whether the message is known to answer one of Raft's requests */
-  kindOf({ writer, dest, body }: TrackedMessage, fields: Fields, answersRaft: boolean): MessageKind | undefined {
-    const { kinds, rest } = this.read(String(body.type ?? ''));
+  kindOf({ body }: TrackedMessage, fields: Fields, answersRaft: boolean): MessageKind | undefined {
+    const kinds = this.read(String(body.type ?? ''));
     const isOpen =
       body.type === undefined ? !body.in_reply_to : kinds.includes('RequestVote') && kinds.includes('AppendEntries');
     let kind = isOpen ? this.kindByFields(fields) : kinds[0];
     if (kind === 'RequestVote' && kinds.includes('RequestVoteResponse') && !fields.has('candidateid'))
       if (this.names.get(fields, kind, 'lastLogIndex') === undefined) kind = 'RequestVoteResponse';
     // Without a term, it is something else with such a name: a client's `Append` that a follower passes on.
-    if (kind === undefined || (!answersRaft && this.names.get(fields, kind, 'term') === undefined)) return undefined;
-    const key = `${writer} ${dest} ${kind}`;
-    if (!this.rests.has(key)) this.rests.set(key, rest);
-    else if (this.rests.get(key) !== rest) this.others.ofInstance ??= 'type';
-    return kind;
+    return kind && (answersRaft || this.names.get(fields, kind, 'term') !== undefined) ? kind : undefined;
   }
 
   /** The only kind that has these fields. */
@@ -74,21 +58,17 @@ export class ServerTypes {
     return fields.has('matchindex') || this.names.get(fields, kind, 'term') !== undefined;
   }
 
-  private read(type: string): ReadType {
+  /** The kinds that a type may stand for. */
+  read(type: string): readonly MessageKind[] {
     const known = this.types.get(type) ?? this.parse(type);
     if (this.types.size < MOST_TYPES) this.types.set(type, known);
     return known;
   }
 
-  private parse(type: string): ReadType {
+  private parse(type: string): readonly MessageKind[] {
     const whole = this.names.kindsOf(type);
-    if (whole.length > 0 || normalizeName(type).includes('prevote')) return { kinds: whole, rest: '' };
-    const parts = type.split(/[/.:]+/).map((part) => {
-      const kinds = this.names.kindsOf(part);
-      return { part, kinds: kinds.length > 0 ? kinds : this.names.kindsOf(normalizeName(part).replace(AFFIXES, '')) };
-    });
-    const unknown = parts.filter(({ part, kinds }) => kinds.length === 0 && !/heartbeat/i.test(part));
-    const kinds = parts.findLast((each) => each.kinds.length > 0)?.kinds ?? [];
-    return { kinds, rest: unknown.map(({ part }) => part).join() };
+    if (whole.length > 0 || normalizeName(type).includes('prevote')) return whole;
+    const parts = namesInType(type).flatMap((part) => [normalizeName(part).replace(AFFIXES, ''), part]);
+    return parts.map((part) => this.names.kindsOf(part)).findLast((kinds) => kinds.length > 0) ?? [];
   }
 }

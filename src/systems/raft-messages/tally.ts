@@ -10,10 +10,12 @@ const nameOf = (type: unknown) => (typeof type === 'string' ? type.slice(0, 40) 
 /** Counts how the messages between nodes were classified. */
 export class MessageCounts {
   /**
-   * Whether votes carry lists, as in Paxos, where acceptors send their accepted entries. A new leader may then assign
+   * Whether votes carry entries, as in Paxos, where acceptors send what they have accepted. A new leader may then assign
    * its own term to those entries.
    */
-  votesCarryLists = false;
+  votesCarryEntries = false;
+  /** For messages in the nodes' own words: the kinds of answer of which one was seen to agree. */
+  agreed: Set<MessageKind> | undefined;
   /** Number of messages of each of Raft's kinds that occurs. */
   readonly read = new Map<MessageKind, number>();
   /** Messages that are not Raft's. */
@@ -41,8 +43,13 @@ export class MessageCounts {
     if (this.otherTypes.size < MOST_TYPES) this.otherTypes.add(nameOf(type));
   }
 
-  noteVote(body: Body): void {
-    this.votesCarryLists ||= Object.values(body).some(Array.isArray);
+  /** Notes a message whose names Assay has recognized. */
+  noteNames(body: Body, message: PartialMessage): void {
+    this.agreed ??= new Set();
+    if (message.type === 'AppendEntriesResponse' && message.success !== false) this.agreed.add(message.type);
+    if (message.type !== 'RequestVoteResponse') return;
+    if (message.granted) this.agreed.add(message.type);
+    this.votesCarryEntries ||= Object.values(body).some((each) => Array.isArray(each) && typeof each[0] === 'object');
   }
 
   cannotRead(envelope: TrackedMessage, why: string): void {

@@ -20,6 +20,11 @@ export class TraceFile {
     this.header = { kind: 'header', format: TRACE_FORMAT, protocol: 'raft', ...header };
   }
 
+  /** The name, and where the file ends if it is full. */
+  get described(): string {
+    return this.endsAt === undefined ? this.name : `${this.name}, up to line ${this.endsAt}`;
+  }
+
   add(timeUs: Micros, node: NodeId, step: PartialStep): PartialTraceEvent {
     if (this.lines === 0) this.write(this.header);
     const event = Object.assign({ kind: 'trace', timeUs, node }, step);

@@ -1,13 +1,14 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
-import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import { SentEntries } from './entries.js';
-import { FieldFinder, type Fields, fieldsOf, normalizeName, unwrappedFields, wholeNumberIn } from './fields.js';
+import { FieldFinder, type Fields, fieldsOf, normalizeName, wholeNumberIn } from './fields.js';
 import { IndexConverter } from './indexes.js';
-import { type FieldOf, MESSAGE_KINDS, type MessageKind, type NameMapping } from './mapping.js';
-import { OpenRequests, type Request } from './open-requests.js';
+import type { FieldOf, MessageKind, NameMapping } from './mapping.js';
+import { isId, OpenRequests, type Request } from './open-requests.js';
+import { OtherMessages, type OtherRequest } from './other-messages.js';
 import { ServerTypes } from './server-types.js';
 import { UnmappedFields } from './unmapped-fields.js';
+import { Witnesses } from './witnesses.js';
 
 const ANSWER_TO = { RequestVote: 'RequestVoteResponse', AppendEntries: 'AppendEntriesResponse' } as const;
 
@@ -21,22 +22,34 @@ export class UnreadableMessage extends Error {}
 export class Translator {
   readonly names: FieldFinder;
   readonly indexes: IndexConverter;
-  readonly others: UnmappedFields;
+  readonly unmapped: UnmappedFields;
+  readonly others: OtherMessages;
+  readonly witnesses: Witnesses;
   /** Only for servers. */
   readonly types: ServerTypes | undefined;
   private readonly open = new Map<NodeId, OpenRequests>();
-  private readonly ledTerms = new Map<NodeId, number>();
   private readonly entries = new Map<NodeId, SentEntries>();
   /**
    * The fields seen in any message so far. Go omits fields that are zero or false, so once a field has been seen, its
    * absence means zero or false.
    */
-  private readonly seen = { lastLogIndex: false, granted: false, success: false, matchIndex: false };
+  private readonly seen = {
+    lastLogIndex: false,
+    prevLogIndex: false,
+    granted: false,
+    success: false,
+    matchIndex: false,
+    acceptedIndex: false,
+  };
+  /** Whether an envelope's flag is known to be the outcome, because it has been false in an answer with a term. */
+  private readonly isInEnvelope = { granted: false, success: false };
   /**
    * How pre-votes have been told apart from votes so far: `marked` by a field, `requests` by their own request type,
-   * `answers` by their own response type.
+   * `answers` by their own response type, `markedAnswers` by a field of the response.
    */
-  private readonly preVotes = { marked: false, requests: false, answers: false };
+  private readonly preVotes = { marked: false, requests: false, answers: false, markedAnswers: false };
+  /** The number of granted votes that may have been pre-votes. */
+  unclearVotes = 0;
   /** The index in a server's first entry, less its message's `prevLogIndex`. */
   private indexOffset: number | undefined;
 
@@ -47,9 +60,11 @@ export class Translator {
     ofServers = false,
   ) {
     this.names = new FieldFinder(mapping, ofServers);
-    this.others = new UnmappedFields(this.names);
-    this.types = ofServers ? new ServerTypes(this.names, this.others) : undefined;
-    this.indexes = new IndexConverter(mapping.firstIndex);
+    this.types = ofServers ? new ServerTypes(this.names) : undefined;
+    this.indexes = new IndexConverter(mapping);
+    this.unmapped = new UnmappedFields(this.names);
+    this.others = new OtherMessages(this.names, this.indexes, this.unmapped);
+    this.witnesses = new Witnesses(mapping.witnesses);
   }
 
   started(node: NodeId): void {
@@ -62,22 +77,25 @@ export class Translator {
    *
    * @throws UnreadableMessage
    */
-  sent(envelope: TrackedMessage): PartialMessage | undefined {
-    const fields = unwrappedFields(envelope.body);
-    const kind = this.kindOf(envelope, fields);
+  sent(envelope: TrackedMessage, fields = this.names.unwrap(envelope.body)): PartialMessage | undefined {
+    const asked = this.others.askedBy(envelope);
+    const kind = asked !== undefined || this.others.isDeclared(envelope) ? undefined : this.kindOf(envelope, fields);
     if (kind === undefined && this.types?.holdsBatch(envelope.body))
       throw new UnreadableMessage("a message holds a batch of Raft's messages; write a decoder that returns each one");
     if (kind === 'RequestVoteResponse') return this.vote(envelope, fields);
     if (kind === 'AppendEntriesResponse') return this.acknowledgement(envelope, fields);
     const author = fields.get(kind === 'RequestVote' ? 'candidateid' : 'leaderid');
     const isRelayed = author !== envelope.writer && this.nodes.includes(author as NodeId);
-    if (kind === undefined || isRelayed) return this.other(envelope, fields);
-    this.others.noteRequest(fields, kind);
-    return kind === 'AppendEntries' ? this.appendEntries(envelope, fields) : this.requestVote(envelope, fields);
+    if (kind === undefined || isRelayed) return this.other(envelope, fields, asked);
+    const request =
+      kind === 'AppendEntries' ? this.appendEntries(envelope, fields) : this.requestVote(envelope, fields);
+    this.others.noteRequest(envelope, request);
+    return request;
   }
 
   delivered({ writer, dest, body }: TrackedMessage, message: PartialMessage): void {
-    if (message.type !== 'RequestVote' && message.type !== 'AppendEntries') return;
+    // A heartbeat of its own type has no number, and its answer acknowledges nothing.
+    if ((message.type !== 'RequestVote' && message.type !== 'AppendEntries') || message.rpcNumber === undefined) return;
     const open = this.open.get(dest) ?? new OpenRequests();
     this.open.set(dest, open);
     open.delivered(`${writer} ${message.type}`, message);
@@ -109,14 +127,13 @@ export class Translator {
     const isReply = isId(id) && id !== 0;
     const mayAsk = asks || (!isVote && names.get(fields, kind, 'entries') !== undefined);
     if (outcome === undefined ? isReply && !mayAsk : isReply || !mayAsk) return ANSWER_TO[kind];
-    return isVote || mayAsk || fields.has('leaderid') ? kind : undefined;
+    // A leader's first request may have nothing but zeros, which it omits.
+    return isVote || mayAsk || fields.has('leaderid') || this.others.mayLead(envelope, fields) ? kind : undefined;
   }
 
-  /**
-   * Translates a message that is none of Raft's four kinds. If it has a term, as a snapshot does, it is kept because it
-   * may explain what its receiver knows. A pre-vote explains nothing, and is dropped.
-   */
-  private other({ body, writer }: TrackedMessage, fields: Fields): PartialMessage | undefined {
+  /** Translates a message that is none of Raft's four kinds. A pre-vote explains nothing, and is dropped. */
+  private other(envelope: TrackedMessage, fields: Fields, asked: OtherRequest | undefined): PartialMessage | undefined {
+    const { body } = envelope;
     if (typeof body.type === 'string' && normalizeName(body.type).includes('prevote')) {
       const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
       this.preVotes[isAnswer ? 'answers' : 'requests'] = true;
@@ -130,20 +147,8 @@ export class Translator {
       this.types.kindByFields(fields) === 'RequestVoteResponse'
     )
       return undefined;
-    const given = MESSAGE_KINDS.map((kind) => this.numeric(fields, kind, 'term')).find(Number.isSafeInteger);
-    const isSnapshot = this.types !== undefined && /snap/i.test(String(body.type));
-    // A server may send a snapshot as plain bytes.
-    const term = given ?? (isSnapshot ? this.ledTerms.get(writer) : undefined);
-    if (typeof term !== 'number' || term < 0) return undefined;
-    // A snapshot without further entries explains an acknowledgement only up to its own end.
-    const end = Number(fields.get('lastincludedindex') ?? Number.NaN) + this.indexes.shift;
-    const isPlain =
-      isSnapshot &&
-      !body.in_reply_to &&
-      Number.isSafeInteger(end) &&
-      end > 0 &&
-      ![...fields.values()].some((value) => Array.isArray(value) && value.some(isObject));
-    return isPlain ? { type: 'InstallSnapshot', term, lastIncludedIndex: end } : { type: 'Other', term };
+    const isRaft = (type: unknown) => (this.types?.read(String(type)) ?? this.names.kindsOf(type)).length > 0;
+    return this.others.read(envelope, fields, asked, body.type !== undefined && !isRaft(body.type));
   }
 
   private requestVote({ id }: TrackedMessage, fields: Fields): PartialMessage {
@@ -156,35 +161,44 @@ export class Translator {
     seen.lastLogIndex ||= given !== undefined;
     const lastLogIndex = seen.lastLogIndex ? indexes.lastLogIndex(given ?? 0, lastTerm) : undefined;
     const lastLogTerm = this.termAt(lastLogIndex, lastTerm);
+    indexes.highest = Math.max(indexes.highest, lastLogIndex ?? 0);
+    this.unmapped.note(fields, 'RequestVote', { lastLogIndex: given, lastLogTerm: lastTerm });
     return { type: 'RequestVote', term, ...(preVote && { preVote }), lastLogIndex, lastLogTerm, rpcNumber: id };
   }
 
-  private appendEntries({ id, writer }: TrackedMessage, fields: Fields): PartialMessage {
+  private appendEntries({ id, writer, dest }: TrackedMessage, fields: Fields): PartialMessage {
     const { indexes, names } = this;
     const term = this.term(fields, 'AppendEntries');
     const given = names.get(fields, 'AppendEntries', 'entries');
     if (given !== undefined && !Array.isArray(given)) throw new UnreadableMessage('its entries are not a list');
     const listed = given && this.types ? this.afterPrevious(given, fields) : given;
-    this.ledTerms.set(writer, term);
     const previousTerm = this.number(fields, 'AppendEntries', 'prevLogTerm');
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasEntries = listed !== undefined && listed.length > 0;
     // Assume a default for a missing index or missing entries only if no unknown field could hold them under another
     // name.
-    const mayHide = (type: 'number' | 'object') => this.others.hasAny(fields, 'AppendEntries', type);
-    const previous =
-      this.number(fields, 'AppendEntries', 'prevLogIndex') ?? (hasEntries && !mayHide('number') ? 0 : undefined);
+    const mayHide = (fits: (value: unknown) => boolean) => this.unmapped.hasAny(fields, 'AppendEntries', fits);
+    const stated = this.number(fields, 'AppendEntries', 'prevLogIndex');
+    this.seen.prevLogIndex ||= stated !== undefined;
+    const isZero = () =>
+      this.seen.prevLogIndex || !mayHide((value) => indexes.highest > 0 && indexes.mayExceed(0, value));
+    const previous = stated ?? ((hasEntries || previousTerm) && isZero() ? 0 : undefined);
     const prevLogIndex =
       previous === undefined ? undefined : indexes.prevLogIndex(previous, previousTerm, { term, hasEntries });
     const prevLogTerm = this.termAt(prevLogIndex, previousTerm);
-    const leaderCommit = indexes.leaderCommit(commit);
+    const end = (prevLogIndex ?? indexes.highest) + (listed?.length ?? 0);
+    indexes.highest = Math.max(indexes.highest, end);
+    const leaderCommit = indexes.leaderCommit(commit, { term, end, hasEntries, isBare: !hasEntries && !prevLogTerm });
+    const found = { prevLogIndex: stated, prevLogTerm: previousTerm, entries: given };
+    this.unmapped.note(fields, 'AppendEntries', found);
+    this.unmapped.note(fields, 'AppendEntries', { leaderCommit: commit }, (value) => indexes.keepsUp(value));
     const message = { type: 'AppendEntries', term, prevLogIndex, prevLogTerm, leaderCommit, rpcNumber: id } as const;
-    if (!hasEntries) return listed || !mayHide('object') ? { ...message, entries: [] } : message;
+    if (!hasEntries) return listed || !mayHide(Array.isArray) ? { ...message, entries: [] } : message;
     if (prevLogIndex === undefined) return { ...message, entryCount: listed.length };
     let sent = this.entries.get(writer);
     if (sent?.term !== term) sent = new SentEntries(term, names);
     this.entries.set(writer, sent);
-    const news = sent.news(prevLogIndex + 1, listed);
+    const news = sent.news(prevLogIndex + 1, listed, (entry, index) => this.witnesses.comparable(dest, entry, index));
     if (news.length === listed.length) return { ...message, entries: news };
     return { ...message, entryCount: listed.length, ...(news.length > 0 && { lastEntries: news }) };
   }
@@ -209,14 +223,17 @@ export class Translator {
 
   private vote(envelope: TrackedMessage, fields: Fields): PartialMessage {
     const type = 'RequestVoteResponse';
-    const granted = this.outcome(this.names.get(fields, type, 'granted'), 'granted');
+    const granted = this.outcome(fields, 'granted');
     const { term, request } = this.answered(envelope, fields, 'RequestVote', granted);
     const marked = this.names.get(fields, type, 'preVote');
     const preVote = request?.type === 'RequestVote' ? request.preVote : Boolean(marked);
     const { preVotes } = this;
+    preVotes.markedAnswers ||= marked !== undefined;
     const mayBePreVote =
-      (preVotes.marked && request === undefined && marked === undefined) ||
+      (preVotes.marked && request === undefined && !preVotes.markedAnswers) ||
       (preVotes.requests && !preVotes.answers && (request === undefined || !isId(envelope.body.in_reply_to)));
+    this.unmapped.note(fields, type, { granted });
+    this.unclearVotes += Number(granted === true && mayBePreVote);
     return {
       type,
       term,
@@ -228,7 +245,8 @@ export class Translator {
 
   private acknowledgement(envelope: TrackedMessage, fields: Fields): PartialMessage {
     const type = 'AppendEntriesResponse';
-    const success = this.outcome(this.names.get(fields, type, 'success'), 'success');
+    const success = this.outcome(fields, 'success');
+    this.unmapped.note(fields, type, { success });
     const given = this.number(fields, type, 'matchIndex');
     this.seen.matchIndex ||= Boolean(given) || this.names.mapping[type]?.matchIndex !== undefined;
     const { term, request } = this.answered(envelope, fields, 'AppendEntries', success);
@@ -238,13 +256,19 @@ export class Translator {
     const end = prevLogIndex === undefined || entryCount === undefined ? undefined : prevLogIndex + entryCount;
     // Trust `matchIndex` only once it has been non-zero or is in the mapping: some nodes send the field but never set
     // it.
+    const mayExceedEnd = (value: unknown) => this.indexes.mayExceed(end ?? 0, value);
+    const isElsewhere = given === undefined && this.unmapped.hasAny(fields, type, mayExceedEnd);
+    // If the request is known, only an index past its end is news.
+    const mayBeMatch = (value: unknown) => (end === undefined ? this.indexes.keepsUp(value) : mayExceedEnd(value));
+    this.unmapped.note(fields, type, { matchIndex: given }, mayBeMatch);
     if (given !== undefined && this.seen.matchIndex) {
+      this.seen.acceptedIndex ||= success === true;
       return { ...answer, matchIndex: this.indexes.matchIndex(given, entryCount ? end : undefined) };
     }
     // Otherwise derive the match index from the request, unless the leader may take it from a field that the mapping
     // does not know.
-    const isElsewhere = (given === 0 && !entryCount) || this.others.hasAny(fields, type, 'number');
-    return isElsewhere ? answer : { ...answer, matchIndex: end };
+    if (end === undefined && this.seen.acceptedIndex && this.indexes.shift <= 0) return { ...answer, matchIndex: 0 };
+    return isElsewhere || (given === 0 && !entryCount) ? answer : { ...answer, matchIndex: end };
   }
 
   /** The term of a response, and its request if that is unambiguous. */
@@ -272,7 +296,18 @@ export class Translator {
   }
 
   /** Reads `granted` or `success` from a response. Undefined if the response does not say. */
-  private outcome(value: unknown, field: 'granted' | 'success'): boolean | undefined {
+  private outcome(fields: Fields, field: 'granted' | 'success'): boolean | undefined {
+    const { names, isInEnvelope } = this;
+    const type = field === 'granted' ? 'RequestVoteResponse' : 'AppendEntriesResponse';
+    const read = (from: Fields) => names.get(from, type, field as never);
+    let value = read(names.withoutEnvelope(fields));
+    if (value === undefined && this.seen[field] && !isInEnvelope[field]) return false;
+    if (value === undefined) {
+      value = read(fields);
+      const isNamed = Object.hasOwn(names.mapping[type] ?? {}, field);
+      isInEnvelope[field] ||= value === false ? Boolean(this.numeric(fields, type, 'term')) : isNamed && value === true;
+      if (value && !isInEnvelope[field]) return undefined;
+    }
     if (value === undefined) return this.seen[field] ? false : undefined;
     if (typeof value !== 'boolean' && value !== 0 && value !== 1) return undefined;
     this.seen[field] ||= Boolean(value);
@@ -302,8 +337,4 @@ export class Translator {
     const value = this.names.get(fields, kind, field);
     return this.types ? wholeNumberIn(value) : value;
   }
-}
-
-function isId(value: unknown): value is number | string {
-  return typeof value === 'number' || (typeof value === 'string' && value !== '' && value.length < 100);
 }

@@ -1,6 +1,5 @@
-import { isObject } from '../maelstrom/lines.js';
-import { digestOfValue } from './entries.js';
-import { type FieldFinder, type Fields, fieldsOf } from './fields.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { type FieldFinder, type Fields, wholeNumberIn } from './fields.js';
 import type { MessageKind } from './mapping.js';
 
 /** The normalized names of fields that do not change what a message means. */
@@ -11,54 +10,108 @@ const HARMLESS_OF_SERVERS =
   /^(candidate|leader|follower|voter|node|peer|server|replica|sender|source|src|dst|dest|target|receiver|responder|from|to|req|request|rpc|call|correlation|)(node|peer|server)?(id|name|addr|address|url|host|port)?$/;
 /** Further harmless fields in an AppendEntries response: conflict hints, and round numbers that confirm a leader. */
 const HARMLESS_IN_ACKNOWLEDGEMENT = /conflict|hint|^x(term|index|len)$|round|seq/;
-/** Field names that distinguish several Raft instances, whose terms are unrelated. */
-const INSTANCE = /^(raft)?(group|shard|partition|range|region|instance|slot|key)(id)?$/;
 
-/** Watches the fields that the mapping does not know, because they may change the meaning of the known fields. */
+/** How many candidates are kept for a missing field, and in how many messages they are looked for. */
+const MOST = { names: 50, absences: 2000 };
+
+/** Whether a field's normalized name says that it identifies a node or a call. */
+export function isIdOfNode(name: string): boolean {
+  return HARMLESS_OF_SERVERS.test(name);
+}
+
+/** A field of Raft that no message had, with the unknown fields that may be it, the likeliest first. */
+export interface MissingField {
+  readonly kind: MessageKind;
+  readonly field: string;
+  readonly candidates: readonly string[];
+}
+
+/** Watches the fields that the mapping does not know, because one of them may be Raft's under another name. */
 export class UnmappedFields {
-  /** The first unknown field whose value differs between vote requests. It may mark a pre-vote. */
-  inVotes: string | undefined;
-  /** The first unknown field whose value differs between requests and whose name suggests a Raft instance. */
-  ofInstance: string | undefined;
-  /**
-   * The unknown fields of the first request of each kind. Later requests are compared with these, because constant
-   * fields mean nothing: some nodes use one struct for all messages.
-   */
-  private readonly first = new Map<MessageKind, ReadonlyMap<string, unknown>>();
+  private readonly found = new Set<string>();
+  /** By `KIND.FIELD`: in how many messages it was absent, and how well each unknown field of those fits it. */
+  private readonly absent = new Map<string, { times: number; readonly candidates: Map<string, number> }>();
 
   constructor(private readonly names: FieldFinder) {}
 
-  noteRequest(fields: Fields, kind: MessageKind): void {
-    const others = this.names.ofServers ? this.flat(fields, kind) : this.of(fields, kind);
-    const first = this.first.get(kind) ?? others;
-    this.first.set(kind, first);
-    if (first.size + others.size === 0) return;
-    const differing = [...first.keys(), ...others.keys()].filter((name) => first.get(name) !== others.get(name));
-    this.ofInstance ??= differing.find((name) => INSTANCE.test(name));
-    if (kind === 'RequestVote') this.inVotes ??= differing[0];
+  /**
+   * @param values what was read from the message for some of Raft's fields
+   * @param fits whether an unknown field's value is one that they could have
+   */
+  note(
+    fields: Fields,
+    kind: MessageKind,
+    values: Readonly<Record<string, unknown>>,
+    fits?: (value: unknown) => boolean,
+  ): void {
+    for (const field in values) {
+      const key = `${kind}.${field}`;
+      if (this.found.has(key)) continue;
+      if (values[field] !== undefined) this.found.add(key);
+      const absent = getOrAdd(this.absent, key, () => ({ times: 0, candidates: new Map<string, number>() }));
+      if (++absent.times > MOST.absences) continue;
+      for (const [name, value] of this.of(fields, kind, field === 'granted' || field === 'success')) {
+        const candidate = candidateFor(field, name, value);
+        if (candidate === undefined || absent.candidates.size >= MOST.names) continue;
+        // A flag of the message itself is likelier than one of its envelope.
+        const weight = this.names.withoutEnvelope(fields).has(name) ? 1 : 0.1;
+        absent.candidates.set(
+          candidate,
+          (absent.candidates.get(candidate) ?? 0) + (fits?.(value) === false ? -1 : weight),
+        );
+      }
+    }
   }
 
-  /** Whether an unknown field has a value of this type, and so may be a Raft field under another name. */
-  hasAny(fields: Fields, kind: MessageKind, type: 'number' | 'object'): boolean {
-    return [...this.of(fields, kind).values()].some((value) => typeof value === type);
+  has(kind: string, field: string): boolean {
+    return this.found.has(`${kind}.${field}`);
   }
 
-  /** The unknown fields in a form that can be compared, with those of a nested header. */
-  private flat(fields: Fields, kind: MessageKind): Map<string, unknown> {
-    const all = [...this.of(fields, kind)].flatMap(([name, value]) =>
-      isObject(value) && !ArrayBuffer.isView(value) ? [...this.of(fieldsOf(value), kind)] : [[name, value] as const],
-    );
-    return new Map(all.map(([name, value]) => [name, digestOfValue(value)]));
+  missing(): MissingField[] {
+    return [...this.absent].flatMap(([key, { candidates }]) => {
+      const [kind, field] = key.split('.') as [MessageKind, string];
+      const sorted = [...candidates].sort(([, one], [, other]) => other - one);
+      const likely = sorted.flatMap(([name, score]) => (2 * score > (sorted[0]?.[1] ?? 0) && score > 0 ? name : []));
+      // Of the values of one field, the commonest is the one that agrees.
+      const first = likely.filter((name, at) => likely.findIndex((each) => stem(each) === stem(name)) === at);
+      return this.found.has(key) ? [] : { kind, field, candidates: first };
+    });
   }
 
-  /** The unknown fields of a message, except those that are zero, false or empty. */
-  private of(fields: Fields, kind: MessageKind): Map<string, unknown> {
-    const others = new Map<string, unknown>();
+  /** Whether an unknown field has such a value, and so may be a Raft field under another name. */
+  hasAny(fields: Fields, kind: MessageKind, fits: (value: unknown) => boolean): boolean {
+    return this.of(fields, kind).some(([, value]) => fits(value));
+  }
+
+  /**
+   * The unknown fields of a message, except those that are zero, false or empty.
+   *
+   * @param withFlags whether all flags count, also false ones and those of an envelope
+   */
+  private of(fields: Fields, kind: MessageKind, withFlags = false): [string, unknown][] {
+    const others: [string, unknown][] = [];
     for (const [name, value] of fields) {
-      if (!value || this.names.knows(kind, name) || HARMLESS.test(name)) continue;
-      if (this.names.ofServers && HARMLESS_OF_SERVERS.test(name)) continue;
-      if (kind !== 'AppendEntriesResponse' || !HARMLESS_IN_ACKNOWLEDGEMENT.test(name)) others.set(name, value);
+      if (withFlags && typeof value === 'boolean' && !name.includes('pre')) others.push([name, value]);
+      else if (
+        !value ||
+        this.names.knows(kind, name) ||
+        HARMLESS.test(name) ||
+        (this.names.ofServers && isIdOfNode(name))
+      )
+        continue;
+      else if (kind !== 'AppendEntriesResponse' || !HARMLESS_IN_ACKNOWLEDGEMENT.test(name))
+        others.push([name, this.names.ofServers ? wholeNumberIn(value) : value]);
     }
     return others;
   }
+}
+
+const stem = (candidate: string): string | undefined => candidate.split('=')[0];
+
+/** What a mapping would say if this unknown field were Raft's `field`. */
+function candidateFor(field: string, name: string, value: unknown): string | undefined {
+  if (field === 'entries') return Array.isArray(value) ? name : undefined;
+  if (field !== 'granted' && field !== 'success') return typeof value === 'number' ? name : undefined;
+  if (value === true || value === 1) return name;
+  return value === false || (typeof value === 'string' && /^\w{1,20}$/.test(value)) ? `${name}=${value}` : undefined;
 }

@@ -25,12 +25,10 @@ export class UnsyncedAnswers {
   /** The last term in which a leader has sent an entry of its own, with the first such entry. Only those are surely new. */
   private own = { term: 0, index: 0 };
 
-  constructor(
-    private readonly syncsOf: (node: NodeId) => number,
-    private readonly loadUs: () => Micros = () => 0,
-  ) {}
+  constructor(private readonly loadUs: () => Micros = () => 0) {}
 
-  delivered({ from, to }: Link, message: PartialMessage): void {
+  /** @param syncs how many syncs the receiver has completed */
+  delivered({ from, to }: Link, message: PartialMessage, syncs: number): void {
     const { term } = message;
     if ('preVote' in message && message.preVote) return;
     let known = this.byNode.get(to);
@@ -39,7 +37,6 @@ export class UnsyncedAnswers {
       this.byNode.set(to, known);
     }
     if (known.term > term) return;
-    const syncs = this.syncsOf(to);
     if (message.type === 'RequestVote' && !known.voteRequests.has(from))
       known.voteRequests.set(from, known.told ?? syncs);
     if (message.type.endsWith('Response')) known.told ??= syncs;
@@ -54,7 +51,8 @@ export class UnsyncedAnswers {
     if (known.entries.push({ after, syncs }) > MOST_DELIVERIES) known.entries.shift();
   }
 
-  sent(timeUs: Micros, link: Link, message: PartialMessage): void {
+  /** @param syncs how many syncs the sender has completed */
+  sent(timeUs: Micros, link: Link, message: PartialMessage, syncs: number): void {
     const { from, to } = link;
     const { term } = message;
     if (message.type === 'AppendEntries' && term > this.own.term && message.prevLogIndex !== undefined) {
@@ -64,11 +62,11 @@ export class UnsyncedAnswers {
     const known = this.byNode.get(from);
     if (known?.term !== term) return;
     if (message.type === 'RequestVoteResponse' && message.granted && !message.preVote) {
-      if (known.voteRequests.get(to) === this.syncsOf(from)) this.report(timeUs, link, 'vote', `voted for ${to}`, term);
+      if (known.voteRequests.get(to) === syncs) this.report(timeUs, link, 'vote', `voted for ${to}`, term);
     } else if (message.type === 'AppendEntriesResponse' && message.success) {
       const { matchIndex = 0 } = message;
       const covered = known.entries.splice(0, known.entries.findLastIndex(({ after }) => after < matchIndex) + 1);
-      if (covered.at(-1)?.syncs === this.syncsOf(from))
+      if (covered.at(-1)?.syncs === syncs)
         this.report(timeUs, link, 'acknowledgement', `acknowledged new entries up to index ${matchIndex}`, term);
     }
   }

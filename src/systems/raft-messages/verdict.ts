@@ -1,118 +1,214 @@
-import type { Anomaly, CheckResult } from 'assay/plugin';
-import { allMarked, count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
-import { MESSAGE_KINDS, type MessageKind, type NameMapping } from './mapping.js';
-import type { MessageCounts } from './tally.js';
-import type { TraceFile } from './trace-file.js';
-import type { Translator } from './translator.js';
+import type { Anomaly, CheckResult, JudgedProperty, MarkedFinding } from 'assay/plugin';
+import { count, enumerated, grouped, markedIn, RAFT_MESSAGES } from 'assay/plugin';
+import { MESSAGE_PROPERTIES, type MessageProperty } from '../../core/contracts/peer-messages.js';
+import { OF_RAFT, OF_RAFT_MESSAGES } from '../../core/contracts/raft-properties.js';
+import type { Doubt, DoubtSettings } from './doubts.js';
+import { type FindingSettings, findingsOf } from './findings.js';
+import { adapterFieldsOf, MESSAGE_KINDS, type NameMapping, sourceOf } from './mapping.js';
+import type { RaftGroup } from './raft-group.js';
+import type { Reading } from './reading.js';
 
-/** The safety properties, which no variant of Raft may break. */
-const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching']);
-/** The rules that count responses. A response that could not be parsed might explain an apparent violation of them. */
-const COUNTED: Readonly<Record<string, MessageKind>> = {
-  BecomeLeader: 'RequestVoteResponse',
-  AdvanceCommitIndex: 'AppendEntriesResponse',
-};
-
-const HOW = 'If the nodes run Raft, name their messages with --mapping FILE';
-
-interface Evidence {
-  readonly mapping: NameMapping | 'auto';
-  readonly workload?: string | undefined;
-  readonly durable?: boolean;
-  readonly tally: MessageCounts;
-  readonly translator: Translator;
-  readonly file: TraceFile;
-  /** The result of the checker of partial traces. */
-  readonly checked: CheckResult;
+export interface VerdictSettings extends FindingSettings, DoubtSettings {
+  /** Whether the nodes need not run Raft at all, so that a run without any of its messages gets no result. */
+  readonly isOptional?: boolean;
 }
 
-/**
- * Builds the result of the check of Raft's messages. Undefined if no message matched Raft's and none was expected to.
- */
+interface Evidence extends VerdictSettings {
+  readonly reading: Reading;
+  readonly doubts: readonly Doubt[];
+  /** Why not all traffic was read. It continues "Not checked: ". */
+  readonly unread: string | undefined;
+  /** How many findings the plain reading had, if another one was chosen. */
+  readonly explained: number;
+}
+
+const NEEDS_CHANGE = 'the leader never changed; try --nemesis kill:target=leader';
+
+/** For each property, in the order of its row: the unit of its evidence, and why a run may have none. */
+const EVIDENCE: Readonly<Record<MessageProperty, readonly [unit: string, ifNone: string]>> = {
+  ElectionSafety: ['election', 'no leader was elected'],
+  LeaderAppendOnly: ['request', 'no entry was committed'],
+  LogMatching: ['comparison', 'no entry was sent twice'],
+  LeaderCompleteness: ['comparison', NEEDS_CHANGE],
+  StateMachineSafety: ['comparison', NEEDS_CHANGE],
+  CommitQuorum: ['commit', 'no commit was announced while the voters were known'],
+  VoteOnce: ['vote', 'no node voted'],
+};
+/** Messages show every violation of these. They show neither a follower's log nor what a node applies. */
+const SHOWN: readonly string[] = ['ElectionSafety', 'CommitQuorum', 'VoteOnce'];
+
+/** Builds the result of the check of messages, for servers and for Maelstrom nodes. */
 export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
-  const { mapping, workload, tally, translator, checked } = evidence;
-  const isAsked = mapping !== 'auto';
-  const base = { checker: RAFT_MESSAGES, ...allMarked(checked, 'unrecorded'), facts: factsOf(evidence) };
-  const remarks = remarksOf(evidence);
-  const say = (...sentences: string[]) => [...sentences, ...remarks].join(' ');
-  const notJudged = (summary: string, reason: 'undecided' | 'thin-evidence'): CheckResult =>
-    isAsked
+  const { reading, doubts, isStrict, isOptional, explained } = evidence;
+  const all = [...reading.groups.values()];
+  const groups = all.filter(({ tally }) => tally.judged > 0);
+  const sum = (figure: 'judged' | 'others' | 'unreadable' | 'late') =>
+    all.reduce((n, { tally }) => n + tally[figure], 0);
+  if (isOptional && sum('judged') + sum('unreadable') === 0) return undefined;
+  const { violations, leads: departures, voided } = findingsOf(reading, doubts, evidence);
+  // A hunt can follow a departure with faults only once the load has begun.
+  const isEarly = ({ fromUs = 0 }: Anomaly): number => Number(fromUs < (reading.settings.loadUs?.() ?? 0));
+  const leads = firstOfEachKind(departures.toSorted((one, other) => isEarly(one) - isEarly(other)));
+  const excused = groups.flatMap(({ trace }) => trace.conclude().marked ?? []);
+  const marked = [...leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' })), ...excused];
+  const unread = evidence.unread ?? whyUnread(all, groups, evidence);
+  const properties = (Object.keys(EVIDENCE) as MessageProperty[]).map((name) => judged(name, groups, evidence, unread));
+  const facts = {
+    judged: sum('judged'),
+    'other messages': sum('others'),
+    ...(sum('others') > 0 && { 'other types': typesOf(all).join(', ') }),
+    ...(sum('unreadable') > 0 && { unreadable: sum('unreadable') }),
+    ...(sum('late') > 0 && { 'not judged': sum('late') }),
+    ...(groups.length > 1 && { groups: groups.length }),
+    ...(groups.length > 0 && { trace: groups.map(({ trace }) => trace.file.described).join(', ') }),
+    ...(explained + voided > 0 && { 'findings that another reading explains': explained + voided }),
+    ...(unread === undefined ? factsOfRules(groups, properties) : { 'not read': unread }),
+    ...countsOf(groups, ({ allowed }) => [...allowed].map(([name, { times }]) => [`allowed: ${name}`, times])),
+    ...countsOf(groups, ({ broken }) => Object.entries(broken)),
+    ...Object.fromEntries(leads.map(({ kind, story }) => [`warning: ${kind}`, story.join(' ')])),
+  };
+  const coverage = reading.settings.ofServers && groups.length > 0 && { coverage: reading.coverage.conclude() };
+  const base = { checker: RAFT_MESSAGES, facts, properties, anomalies: [], ...markedIn([{ marked }]), ...coverage };
+  const say = (...sentences: string[]): string => [...sentences, ...remarksOf(all, violations, leads)].join(' ');
+
+  if (violations.length > 0) {
+    const rank = ({ kind }: Anomaly) => [...MESSAGE_PROPERTIES, kind].indexOf(kind);
+    const anomalies = violations.toSorted((one, other) => rank(one) - rank(other));
+    const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
+    const summary = say(`The messages show a violation of Raft (${rules}): ${anomalies[0]?.title}.`);
+    return { ...base, verdict: 'invalid', summary, anomalies };
+  }
+  const half = doubts.find(({ line }) => line?.quorums);
+  const warnings = [
+    ...leads.map(
+      ({ kind, title }) =>
+        `Departure from ${kind}: ${title}${half && kind === 'CommitByHalf' ? `; ${describeDoubt(half, reading)}` : ''}.`,
+    ),
+    ...excused.map(({ kind, title }) => `Possible violation of ${kind}: ${title}.`),
+  ];
+  if (unread !== undefined) {
+    const summary = say(`Not checked: ${unread}.`, ...warnings);
+    const reason = sum('others') + sum('unreadable') > 0 || unread.includes('mapping') ? 'undecided' : 'thin-evidence';
+    return isStrict
       ? { ...base, verdict: 'unknown', reason, summary }
       : { ...base, verdict: 'valid', caveat: 'not-judged', summary };
-  const others = `unrecognized message types: ${[...tally.otherTypes].join(', ')}`;
-
-  if (tally.judged === 0) {
-    if (!isAsked && workload !== 'lin-kv' && tally.unreadable === 0) return undefined;
-    if (tally.others + tally.unreadable === 0)
-      return notJudged(
-        'No messages were checked: the nodes sent each other no messages of their own protocol.',
-        'thin-evidence',
-      );
-    const which = isAsked ? 'the mapping' : "the names of Maelstrom's Raft tutorial";
-    const why = `No messages were checked: none matches ${which}${tally.others > 0 ? ` (${others})` : ''}.`;
-    return notJudged(isAsked ? say(why) : say(why, `${HOW}.`), 'undecided');
   }
-  if (translator.others.ofInstance !== undefined) {
-    const why = `their field \`${translator.others.ofInstance}\` suggests several instances of Raft, and Assay can check only one`;
-    return { ...notJudged(`No messages were checked: ${why}.`, 'undecided'), facts: {} };
-  }
-
-  const proven = checked.anomalies.filter((anomaly) => isProven(anomaly, evidence));
-  if (proven.length > 0) {
-    // List a broken safety property first, then the broken rules that led to it. Leave out properties whose violation
-    // is not proven.
-    const worst = proven.find(({ kind }) => SAFETY.has(kind)) ?? (proven[0] as Anomaly);
-    const isShown = (anomaly: Anomaly) => proven.includes(anomaly) || (!isAsked && !SAFETY.has(anomaly.kind));
-    const anomalies = [worst, ...checked.anomalies.filter((anomaly) => anomaly !== worst && isShown(anomaly))];
-    const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
-    const forgot =
-      !evidence.durable && tally.firstRestartUs !== undefined && tally.firstRestartUs <= (worst.fromUs ?? 0);
-    const cause = forgot
-      ? [
-          'Nodes had been killed in a run without --durable. Raft is safe only if nodes keep their term, vote and log across a restart.',
-        ]
-      : [];
-    const summary = say(`The messages show a violation of Raft (${rules}): ${worst.title}.`, ...cause);
-    const unproven = allMarked(
-      { ...checked, anomalies: checked.anomalies.filter((each) => !isShown(each)) },
-      'unrecorded',
-    );
-    return { checker: RAFT_MESSAGES, facts: base.facts, verdict: 'invalid', summary, ...unproven, anomalies };
-  }
-
-  const suspect = checked.anomalies.filter(({ kind }, at, all) => all.findIndex((other) => other.kind === kind) === at);
-  const warnings = [
-    ...suspect.map(({ kind, title }) => `Possible violation of ${kind}: ${title}.`),
-    ...(suspect.length > 0 && !isAsked ? [whyNotInvalid(suspect, translator)] : []),
-    ...describeExcusedSteps(checked),
-  ];
-  const stories = Object.fromEntries(suspect.map(({ kind, story }) => [`warning: ${kind}`, story.join(' ')]));
-  const lacking = MESSAGE_KINDS.filter((kind) => !tally.read.has(kind));
-  const unused = [...translator.names.unused];
-  if ((lacking.length > 0 && (isAsked || warnings.length === 0)) || unused.length > 0) {
-    const what =
-      lacking.length > 0
-        ? `Assay did not recognize any of the nodes' messages as ${lacking.join(' or ')}`
-        : `Assay found no message that uses your mapping's ${unused.length === 1 ? 'name' : 'names'} for ${enumerated(unused)}`;
-    const isMisnamed = lacking.length === 0 || tally.others + tally.unreadable > 0;
-    const why = `${what}, so it could check only some of Raft's rules${lacking.length > 0 && tally.others > 0 ? ` (${others})` : ''}.`;
-    return notJudged(
-      say(why, ...warnings, ...(isMisnamed && !isAsked ? [`${HOW}.`] : [])),
-      isMisnamed ? 'undecided' : 'thin-evidence',
-    );
-  }
-  const facts = { ...base.facts, ...stories };
-  if (warnings.length > 0)
-    return { ...base, facts, verdict: 'valid', caveat: 'warning', summary: say(...warnings), ...firstStepOf(suspect) };
-  const rules = Object.keys(facts).filter((fact) => /^(checked |in part: )/.test(fact)).length;
-  const read = isAsked ? '' : ", decoded with the names from Maelstrom's tutorial,";
-  const summary = say(
-    `${count(tally.judged, 'message')}${read} agree with Raft (${count(rules, 'rule')} checked, using only the messages).`,
-  );
-  return { ...base, verdict: 'valid', ...(tally.unreadable + tally.late > 0 && { caveat: 'warning' }), summary };
+  const inGroups = groups.length > 1 ? ` in ${groups.length} Raft groups` : '';
+  const summary = say(...warnings, `${count(sum('judged'), 'message')}${inGroups} break no safety property of Raft.`);
+  const warns = warnings.length + sum('unreadable') + sum('late') > 0;
+  return { ...base, verdict: 'valid', summary, ...(warns && { caveat: 'warning' }), ...firstStepOf(leads) };
 }
 
-export function firstStepOf(anomalies: readonly Anomaly[]): Pick<CheckResult, 'suspect'> {
+/** The cause, and the line that settles it where its user would write it. */
+export function describeDoubt({ cause, line }: Doubt, { settings }: Pick<Reading, 'settings'>): string {
+  return line === undefined ? cause : `${cause}; ${settlingText(line, settings.ofServers)}`;
+}
+
+function settlingText(line: NameMapping, ofServers: boolean): string {
+  const fields = adapterFieldsOf(line);
+  if (ofServers) return `\`${sourceOf(fields).slice(2, -2)}\` in \`peerMessages\` settles that`;
+  const { mapping, ...others } = fields;
+  const json = JSON.stringify({ ...mapping, ...others }, (_, value) => (typeof value === 'function' ? '…' : value));
+  return `\`${json}\` in --mapping FILE settles that`;
+}
+
+function judged(
+  name: MessageProperty,
+  groups: readonly RaftGroup[],
+  evidence: Evidence,
+  unread?: string,
+): JudgedProperty {
+  const [unit, ifNone] = EVIDENCE[name];
+  const doubts = evidence.doubts.filter(({ properties }) => properties.includes(name));
+  const isVoid = unread !== undefined || doubts.some(({ voids }) => voids?.includes(name));
+  const times = isVoid ? 0 : groups.reduce((sum, { trace }) => sum + (trace.evidence().checked[name] ?? 0), 0);
+  // The doubts that a line settles come first, and explain those without one.
+  const withLine = doubts.filter(({ line }) => line);
+  const causes = (withLine.length > 0 ? withLine : doubts)
+    .slice(0, 2)
+    .map((doubt) => describeDoubt(doubt, evidence.reading));
+  const partly = SHOWN.includes(name) ? undefined : 'the messages show only a part';
+  const lacks = unread ?? (causes.join('; and ') || (times === 0 ? ifNone : partly));
+  const brokenBy = name === 'CommitQuorum' ? [name, 'CommitByHalf'] : [name];
+  return {
+    ...{ ...OF_RAFT, ...OF_RAFT_MESSAGES }[name],
+    evidence: { count: times, unit },
+    brokenBy,
+    ...(lacks && { lacks }),
+  };
+}
+
+/** Why no property can be confirmed, although all traffic was read. */
+function whyUnread(
+  all: readonly RaftGroup[],
+  groups: readonly RaftGroup[],
+  { reading, isStrict }: Evidence,
+): string | undefined {
+  const wayOut = reading.settings.ofServers
+    ? 'name them in the `mapping` of `peerMessages`'
+    : 'if the nodes run Raft, name their messages with --mapping FILE';
+  const types = typesOf(all);
+  if (all.every(({ tally }) => tally.judged + tally.others + tally.unreadable === 0))
+    return 'the nodes sent each other no messages of their own protocol';
+  const unused = groups[0]?.translator.names.unused ?? [];
+  const misspelt = [...unused].filter((name) => groups.every(({ translator }) => translator.names.unused.has(name)));
+  const lacking = MESSAGE_KINDS.filter((kind) => !groups.some(({ tally }) => tally.read.has(kind)));
+  // A sole founder needs no election, so only the lack of entries or of their answers suggests other names.
+  const isNamed = types.length === 0 || !lacking.some((kind) => kind.startsWith('AppendEntries'));
+  if (groups.length > 0 && (isStrict ? lacking.length === 0 : isNamed))
+    return misspelt.length > 0 ? `no message uses the mapping's name for ${enumerated(misspelt)}` : undefined;
+  const others = types.length > 0 ? ` (unrecognized types: ${types.join(', ')}); ${wayOut}` : '';
+  return `no message was recognized as ${groups.length === 0 ? "Raft's" : lacking.join(' or ')}${others}`;
+}
+
+/** The facts `checked RULE`, `in part: RULE` and `not checked: RULE`, for scripts. No tick depends on them. */
+function factsOfRules(groups: readonly RaftGroup[], properties: readonly JudgedProperty[]): CheckResult['facts'] {
+  const ofSteps = countsOf(groups, ({ checked }) =>
+    Object.entries(checked).flatMap(([rule, times]) =>
+      rule in EVIDENCE ? [] : [[`in part: ${rule}`, times] as const],
+    ),
+  );
+  const ofProperties = properties.map(({ brokenBy: [rule] = [], evidence: { count: times }, lacks }) =>
+    times === 0 ? [`not checked: ${rule}`, lacks] : [`${lacks ? 'in part:' : 'checked'} ${rule}`, times],
+  );
+  return { ...Object.fromEntries(ofProperties), ...ofSteps };
+}
+
+function typesOf(groups: readonly RaftGroup[]): string[] {
+  return [...new Set(groups.flatMap(({ tally }) => [...tally.otherTypes]))];
+}
+
+function countsOf(
+  groups: readonly RaftGroup[],
+  counts: (evidence: ReturnType<RaftGroup['trace']['evidence']>) => readonly (readonly [string, number])[],
+): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const { trace } of groups)
+    for (const [name, times] of counts(trace.evidence())) sums[name] = (sums[name] ?? 0) + times;
+  return sums;
+}
+
+function remarksOf(groups: readonly RaftGroup[], violations: readonly Anomaly[], leads: readonly Anomaly[]): string[] {
+  const hasFindings = violations.length + leads.length > 0;
+  const remarks = groups.flatMap(({ tally, translator: { indexes, names }, trace: { file } }) => [
+    !names.ofServers &&
+      !file.header.network?.durable &&
+      violations.some(({ fromUs = 0 }) => fromUs >= (tally.firstRestartUs ?? Number.POSITIVE_INFINITY)) &&
+      'Nodes had been killed in a run without --durable. Raft is safe only if nodes keep their term, vote and log across a restart.',
+    tally.unreadable > 0 &&
+      `${count(tally.unreadable, 'message')} could not be read. The first was ${tally.firstUnreadable}.`,
+    tally.late > 0 && `The last ${count(tally.late, 'message')} were not checked: the run has too many terms.`,
+    hasFindings &&
+      indexes.shift !== 0 &&
+      `The log indexes shown here are the nodes' own indexes ${indexes.shift > 0 ? 'plus' : 'minus'} ${Math.abs(indexes.shift)}.`,
+    hasFindings &&
+      file.endsAt !== undefined &&
+      `${file.name} ends at line ${grouped(file.endsAt)}; later messages were still checked.`,
+  ]);
+  return [...new Set(remarks.filter((remark) => remark !== false))];
+}
+
+function firstStepOf(anomalies: readonly Anomaly[]): Pick<CheckResult, 'suspect'> {
   const steps = anomalies.flatMap(({ fromUs, nodes: [node] = [] }) =>
     fromUs === undefined ? [] : [{ timeUs: fromUs, ...(node !== undefined && { node }) }],
   );
@@ -120,58 +216,8 @@ export function firstStepOf(anomalies: readonly Anomaly[]): Pick<CheckResult, 's
   return suspect ? { suspect } : {};
 }
 
-/** Whether the finding makes the run invalid. */
-function isProven(anomaly: Anomaly, { mapping, tally, translator, checked: { anomalies } }: Evidence): boolean {
-  const { kind } = anomaly;
-  const counted = COUNTED[kind];
-  const mayBeUnread = counted !== undefined && tally.unreadable + (tally.read.has(counted) ? 0 : tally.others) > 0;
-  if (mapping !== 'auto') return !mayBeUnread;
-  if (kind === 'VoteOnce') return translator.others.inVotes === undefined;
-  if (kind === 'ElectionSafety') return true;
-  // Distrust findings after a violation of LeaderAppendOnly. If a leader appears to overwrite its own entries, the
-  // nodes' indexes or terms may not mean what they do in Raft.
-  const isMisread = anomalies
-    .slice(0, anomalies.indexOf(anomaly))
-    .some((earlier) => earlier.kind === 'LeaderAppendOnly');
-  return SAFETY.has(kind) && !isMisread && !tally.votesCarryLists;
-}
-
-function whyNotInvalid(suspect: readonly Anomaly[], { others }: Translator): string {
-  const why = suspect.some(({ kind }) => kind === 'VoteOnce')
-    ? `The field \`${others.inVotes}\` may mark a pre-vote`
-    : 'No safety property is known to be broken';
-  return `${why}; with --mapping tutorial, any broken rule makes the run invalid.`;
-}
-
-/** Describes the steps that were excused because legal behaviour could explain them. */
-export function describeExcusedSteps({ facts }: CheckResult): string[] {
-  const excused = Object.entries(facts).filter(([fact]) => fact.startsWith('excused: '));
-  return excused.map(([fact, what]) => `Possible violation of ${fact.slice('excused: '.length)}: ${what}.`);
-}
-
-function remarksOf({ tally, translator, file, checked }: Evidence): string[] {
-  const { shift } = translator.indexes;
-  const hasFindings = checked.anomalies.length > 0;
-  return [
-    tally.unreadable > 0 &&
-      `${count(tally.unreadable, 'message')} could not be read. The first was ${tally.firstUnreadable}.`,
-    tally.late > 0 && `The last ${count(tally.late, 'message')} were not checked: the run has too many terms.`,
-    hasFindings &&
-      shift !== 0 &&
-      `The log indexes shown here are the nodes' own indexes ${shift > 0 ? 'plus' : 'minus'} ${Math.abs(shift)}.`,
-    hasFindings &&
-      file.endsAt !== undefined &&
-      `${file.name} ends at line ${grouped(file.endsAt)}; later messages were still checked.`,
-  ].filter((remark) => remark !== false);
-}
-
-function factsOf({ tally, file, checked }: Evidence): Record<string, number | string> {
-  const { judged, others, unreadable, late } = tally;
-  const counts = { judged, 'other messages': others, unreadable, ...(late > 0 && { 'not judged': late }) };
-  if (judged === 0) return counts;
-  // Omit the facts about what the nodes should record: here they record nothing, since the trace comes from their
-  // messages.
-  const ofRules = Object.entries(checked.facts).filter(([fact]) => /^(checked |in part: |excused: |[A-Z])/.test(fact));
-  const trace = file.endsAt === undefined ? file.name : `${file.name}, up to line ${file.endsAt}`;
-  return { ...counts, trace, ...Object.fromEntries(ofRules) };
+function firstOfEachKind(anomalies: readonly Anomaly[]): Anomaly[] {
+  return anomalies.filter(
+    ({ kind, place }, at) => anomalies.findIndex((other) => other.kind === kind && other.place === place) === at,
+  );
 }

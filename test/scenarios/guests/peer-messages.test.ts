@@ -71,7 +71,8 @@ it('a leader that does not wait for acknowledgements breaks the quorum only if t
 
 it('one that waits is valid, is warned of its missing syncs, and has the same events as without the decoder', async () => {
   const { check, events } = await runOf(1, SLOW);
-  expect(check).toMatchObject({ verdict: 'valid', facts: { 'checked CommitQuorum': expect.any(Number) } });
+  expect(check).toMatchObject({ verdict: 'valid', facts: { 'in part: CommitQuorum': expect.any(Number) } });
+  expect(check?.properties?.find(({ name }) => name === 'Commit quorum')?.lacks).toContain('had not synced');
   expect(check?.summary).toContain('although it had completed no sync');
   const unread = await runOf(1, SLOW, false);
   expect(unread.check).toBeUndefined();

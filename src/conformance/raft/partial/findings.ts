@@ -1,6 +1,8 @@
 import type { MarkedFinding } from '../../../core/contracts/checker.js';
+import type { Allowance, TraceEvidence } from '../../../core/contracts/trace-specification.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { describeAllowed, ViolationCollector } from '../../violations.js';
 import type { PartialNode } from './node.js';
@@ -73,11 +75,23 @@ export class RuleResults {
     { times: number; readonly first: string; readonly needs: TraceRequirement }
   >();
 
+  private readonly allowed = new Map<Allowance, { times: number; readonly firstUs: number }>();
+
   constructor(private readonly observations: TraceContents) {}
 
   /** Called for each step to which the rule was applied. */
   checked(rule: PartialRule): void {
     this.checks.set(rule, (this.checks.get(rule) ?? 0) + 1);
+  }
+
+  /** Called for each step that is legal only because Assay does not know enough. */
+  allow(allowance: Allowance, { timeUs = 0 }: PartialTraceEvent): void {
+    getOrAdd(this.allowed, allowance, () => ({ times: 0, firstUs: timeUs })).times++;
+  }
+
+  evidence(): TraceEvidence {
+    const checked = Object.fromEntries([...this.checks].map(([{ name }, times]) => [name, times]));
+    return { checked, broken: this.violations.byRule(), allowed: this.allowed };
   }
 
   add(

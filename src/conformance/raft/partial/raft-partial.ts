@@ -1,4 +1,4 @@
-import type { PartialTraceResult } from '../../../core/contracts/trace-specification.js';
+import type { PartialTraceResult, TraceEvidence } from '../../../core/contracts/trace-specification.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
@@ -306,6 +306,10 @@ export class PartialRaftChecker {
       ...(result.verdict === 'valid' && excused.size > 0 && { caveat: 'warning' }),
       ...(needs.length > 0 && { parts: { lead: result.summary, remarks, checked: findings.checkedInFull(), needs } }),
     };
+  }
+
+  evidence(): TraceEvidence {
+    return this.context.findings.evidence();
   }
 
   /** Reports each received message that was never sent. The network neither forges nor changes messages (§2). */

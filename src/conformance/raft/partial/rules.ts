@@ -43,13 +43,16 @@ function of(rule: Rule, ...needs: readonly (keyof typeof TRACE_REQUIREMENTS)[]):
 /** Used only for traces that the network recorded. In other traces, such a step breaks `ClientRequest`. */
 export const LEADER_APPEND_ONLY = of(specified('LeaderAppendOnly'), 'log');
 
-/** Used only for the messages between servers. It is the part of `AdvanceCommitIndex` that no variant of Raft may break. */
+/** Used only for traces that the network recorded. It is the part of `AdvanceCommitIndex` that no variant of Raft may break. */
 export const COMMIT_QUORUM: PartialRule = {
   name: 'CommitQuorum',
   section: '§5.3',
   statement: 'An entry is committed only once a majority of the voters has stored it.',
   needs: [],
 };
+
+/** A commit by exactly half of the voters, which is safe only as long as more than half of them elect. */
+export const COMMIT_BY_HALF: PartialRule = { ...COMMIT_QUORUM, name: 'CommitByHalf' };
 
 /**
  * The rules that are checked on a partial trace: the specification's steps and invariants, each with what the trace

@@ -5,7 +5,7 @@ import { CHANGE_STAGES } from '../../ports/membership.js';
 import type { Companion, PostStartHook, StartAndVolumes, Volume } from '../companions.js';
 import type { GracefulStop } from '../graceful-stop.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
-import { PEER_FORMATS, type PeerMessages } from '../peer-messages.js';
+import { MESSAGE_PROPERTIES, PEER_FORMATS, type PeerMessages } from '../peer-messages.js';
 import type { ProgramNode } from '../program.js';
 import type {
   ContainerNode,
@@ -153,6 +153,19 @@ export const FIELD_GROUPS = {
         mapping: OBJECT,
         ports: { schema: z.union([z.array(port), z.literal('all')]), is: "a list of port numbers, or 'all'" },
         voters: SIZE,
+        groups: {
+          schema: z.union([z.string(), z.array(z.string())]),
+          is: "a field's name, 'port', or a list of these",
+        },
+        witnesses: TEXTS,
+        quorums: {
+          schema: z.union([z.literal('majority'), OBJECT.schema]),
+          is: "'majority', or `{ election, commit }`",
+        },
+        cannotShow: {
+          schema: z.partialRecord(z.enum(MESSAGE_PROPERTIES), z.string()),
+          is: `an object with a reason for any of ${MESSAGE_PROPERTIES.join(', ')}`,
+        },
       } satisfies Record<keyof PeerMessages, FieldRule>),
       required: ['decoder'],
     }),

@@ -270,6 +270,13 @@ export const RAFT_MESSAGE_TYPES: readonly string[] = raftMessages
 /** A message with the fields that the trace has. */
 export type PartialMessage = z.output<typeof messageSchema>;
 
+const possibleVoters = z.object({
+  voters,
+  unsure: voters.optional().describe('nodes that may be voters too'),
+  size: first.optional().describe('the number of voters, if the lists do not show it'),
+});
+export type PossibleVoters = z.output<typeof possibleVoters>;
+
 const stateSchema = z
   .object({
     name: z.literal('State'),
@@ -285,6 +292,11 @@ const stateSchema = z
       .readonly()
       .optional()
       .describe('the voting nodes: one list, two during a membership change, or none while they are unknown'),
+    possibleVoters: z
+      .array(possibleVoters)
+      .readonly()
+      .optional()
+      .describe('in a trace recorded by the network: the configurations in which it may commit, the current one first'),
   })
   .describe('The state of a node between two steps. Each variable is optional.');
 
@@ -326,6 +338,14 @@ const headerSchema = z
           .boolean()
           .optional()
           .describe('whether CommitQuorum and StateMachineSafety are reported, and not only the steps that break them'),
+        isStrict: z
+          .boolean()
+          .optional()
+          .describe('whether every finding is a violation, so that a mere suspicion must not be reported'),
+        quorums: z
+          .object({ election: z.array(first).readonly(), commit: z.array(first).readonly() })
+          .optional()
+          .describe('the sizes of the quorums of 1, 2, … voters; by default, majorities'),
       })
       .optional()
       .describe(

@@ -23,10 +23,12 @@ export function raftJudges(
         ? TUTORIAL_MAPPING
         : parseMapping(readText(option), option);
   return (wires) => {
-    const { nodes, workload, mayHaveFailedWrite } = wires;
+    const { nodes, workload, mayHaveFailedWrite, votersAt } = wires;
     const save: Wires['save'] = (file, line) => wires.save(file, line);
     const ofMessages =
-      mapping === 'none' ? [] : [raftObserver({ nodes, mapping, save, durable, workload, mayHaveFailedWrite })];
+      mapping === 'none'
+        ? []
+        : [raftObserver({ nodes, mapping, save, durable, workload, mayHaveFailedWrite, votersAt })];
     return [...ofMessages, new StdoutStepChecker(nodes, save, durable)];
   };
 }

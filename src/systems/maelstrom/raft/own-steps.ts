@@ -11,7 +11,6 @@ import {
   type Wires,
 } from 'assay/plugin';
 import { TraceFile } from '../../raft-messages/trace-file.js';
-import { describeExcusedSteps } from '../../raft-messages/verdict.js';
 import { isDeeperThan } from '../lines.js';
 import type { Observer } from '../observer.js';
 
@@ -88,9 +87,10 @@ export class StdoutStepChecker implements Observer {
     const checker = survey.partialChecker(nodes);
     for (const event of events) checker.observe(event);
     const { parts, ...result } = checker.conclude(0);
+    const excused = (result.marked ?? []).map(({ kind, title }) => `Possible violation of ${kind}: ${title}.`);
     const summary = [
       ...(parts
-        ? [parts.lead, ...describeExcusedSteps(result), `Checked in full: ${count(parts.checked.length, 'rule')}.`]
+        ? [parts.lead, ...excused, `Checked in full: ${count(parts.checked.length, 'rule')}.`]
         : [result.summary]),
       ...(this.late > 0
         ? [`The last ${count(this.late, 'step')} exceeded the size limit of ${file.name}, and were not checked.`]

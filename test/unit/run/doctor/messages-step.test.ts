@@ -49,9 +49,9 @@ describe("the doctor's step for the messages between servers", () => {
 
   it('names the ports if others carry something else, and maps the types that it recognizes by their fields', async () => {
     const text = await printed({ 7000: OWN_NAMES, 8080: lines({ key: 'k' }) });
-    expect(text).toContain('reads 4 messages of Raft between the servers, but no commit index was recognized');
+    expect(text).toContain('no AppendEntries has a field that Assay knows as its `leaderCommit`');
     expect(text).toContain(
-      "ports: [ 7000 ], mapping: { RequestVote: { type: 'elect' }, AppendEntries: { type: 'push' } }",
+      "ports: [ 7000 ], mapping: { RequestVote: { type: 'elect' }, AppendEntries: { type: 'push', leaderCommit: '…' } }",
     );
   });
 

@@ -116,10 +116,6 @@ describe('a commit with one acknowledgement among five nodes', () => {
     expect(anomaly?.story).toContain('In term 1, n0 had received acknowledgements for index 1 from n1.');
   });
 
-  it('is legal once Assay has asked to remove two members', () => {
-    expect(judged(transcript(), { nodes: FIVE, fewestVoters: () => 3 }).verdict).toBe('valid');
-  });
-
   it('is legal in a group of three', () => {
     expect(judged(transcript({ voters: 3 }), { nodes: FIVE }).verdict).toBe('valid');
   });
@@ -131,7 +127,7 @@ describe('a commit with one acknowledgement among five nodes', () => {
     expect(rowsOf({ checks: [founded] })['Commit quorum']).toMatch(/^unchecked/);
     const later = (peers: Peers) => {
       founds(peers);
-      peers.elect('n0', 2, ['n1', 'n2'], [1, 1]);
+      peers.elect('n0', 2, ['n1', 'n2', 'n3', 'n4'], [1, 1]);
       peers.commit('n0', 2, ['n1'], [1, 1]);
     };
     expect(broken(judged(later, { nodes: FIVE }))).toEqual(['CommitQuorum']);
@@ -252,7 +248,7 @@ describe("in the server's own words", () => {
   it('a vote that is not recognized earns no tick', () => {
     expect(rowOf(run(VOTE, ANSWER), 'One vote in a term')).toMatch(/^holds/);
     expect(rowOf(run({ type: 'RequestVoteResponse', voted: true }, ANSWER), 'One vote in a term')).toMatch(
-      /^unchecked.*no granted vote was recognized/,
+      /^unchecked.*granted: 'voted'/,
     );
   });
 

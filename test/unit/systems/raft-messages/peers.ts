@@ -14,15 +14,19 @@ const decoder: PeerDecoder = () =>
 /** Shows a reader the bytes of a transcript. Each message has a connection of its own. */
 export class Peers {
   readonly reader: PeerReader;
-  private timeUs = 0;
+  timeUs = 0;
 
   constructor(settings: Partial<ReaderSettings> = {}) {
     const { nodes = THREE } = settings;
     this.reader = new PeerReader({
       ...{ nodes, decoder, mapping: {}, ports: [], durable: true },
-      ...{ fewestVoters: () => nodes.length, mayHaveForgotten: () => false },
+      mayHaveForgotten: () => false,
       ...settings,
     });
+  }
+
+  wait(ms: number): void {
+    this.timeUs += 1000 * ms;
   }
 
   start(node: string): void {

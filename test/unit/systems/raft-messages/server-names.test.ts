@@ -13,7 +13,7 @@ function translated(bodies: readonly Body[], mapping: object = {}, ofServers = t
     if (message) translator.delivered(envelope, message);
     return message;
   });
-  return { messages, last: messages.at(-1), types: messages.map((each) => each?.type), others: translator.others };
+  return { messages, last: messages.at(-1), types: messages.map((each) => each?.type) };
 }
 
 const vote = { Term: 1, LastLogIndex: 0, LastLogTerm: 0 };
@@ -40,11 +40,10 @@ describe("the types of a server's messages", () => {
     expect(translated([{ type, ...fields }]).types).toEqual([expected]);
   });
 
-  it('do not suggest another Raft group if a stream has a method of its own', () => {
+  it('are recognized if a stream has a method of its own', () => {
     const methods = ['AppendEntries', 'AppendEntriesPipeline', 'AppendEntriesStream', 'StreamAppendEntries'];
-    const { types, others } = translated(methods.map((method) => ({ type: `${method}/Request`, ...append })));
+    const { types } = translated(methods.map((method) => ({ type: `${method}/Request`, ...append })));
     expect(types).toEqual(methods.map(() => 'AppendEntries'));
-    expect(others.ofInstance).toBeUndefined();
   });
 
   it('are not recognized in these ways for a Maelstrom node', () => {
@@ -55,15 +54,6 @@ describe("the types of a server's messages", () => {
     const mapping = { RequestVote: { type: '/rpc' }, AppendEntries: { type: '/rpc' } };
     const bodies = [append, vote].map((fields) => ({ type: '/rpc', ...fields }));
     expect(translated(bodies, mapping).types).toEqual(['AppendEntries', 'RequestVote']);
-  });
-
-  it('suggest several groups if one link has one kind under several names, or with several ids in a header', () => {
-    const under = (...types: string[]) => translated(types.map((type) => ({ type, ...append }))).others.ofInstance;
-    expect(under('/1/append', '/2/append')).toBe('type');
-    expect(under('AppendEntries/AppendRequest', 'Heartbeat/AppendRequest')).toBeUndefined();
-    const headed = (...headers: object[]) => translated(headers.map((header) => ({ ...vote, header }))).others;
-    expect(headed({ groupId: 1 }, { groupId: 2 }).ofInstance).toBe('groupid');
-    expect(headed({ version: 3, addr: 'n1' }, { version: 3, addr: 'n2' }).inVotes).toBeUndefined();
   });
 
   it('take the answer to a pre-vote for no vote', () => {

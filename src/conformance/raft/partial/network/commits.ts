@@ -1,10 +1,11 @@
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { Finding } from '../findings.js';
 import { includes } from '../range.js';
-import { COMMIT_QUORUM, PARTIAL_RULES } from '../rules.js';
+import { COMMIT_BY_HALF, COMMIT_QUORUM, PARTIAL_RULES } from '../rules.js';
 import { checkLaterLeaders, checkOtherCommits } from './agreement.js';
 import { reportsEcho } from './echoes.js';
 import type { LeaderLog } from './leader-logs.js';
+import { leastCommitQuorum, quorumOf, supportOf } from './quorums.js';
 import { type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
 
 /** The last index that was delivered to any node in this term. */
@@ -17,7 +18,7 @@ function onMajority(context: NetworkContext, { acknowledged, leader, term }: Lea
   // It may have committed alone. Later leaders can know only of what was delivered.
   if (context.nodes.get(leader)?.isUnsureIn(term)) return delivered(context, term);
   const indexes = [Number.POSITIVE_INFINITY, ...acknowledged.values()];
-  return indexes.sort((one, other) => other - one)[context.quorum - 1] ?? 0;
+  return indexes.sort((one, other) => other - one)[context.quorums.commit - 1] ?? 0;
 }
 
 /**
@@ -69,8 +70,8 @@ export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, message: 
  */
 function oldCommit({ context, node }: SeenMessage, { log, term, commitIndex }: LeaderLog): Finding | undefined {
   const { to } = log.termAt(commitIndex, term);
-  if (!context.observations.network?.namesProperties || to === 0 || to >= term || node.isUnsureIn(term))
-    return undefined;
+  const { namesProperties, isStrict } = context.observations.network ?? {};
+  if (!namesProperties || isStrict || to === 0 || to >= term || node.isUnsureIn(term)) return undefined;
   if (commitIndex <= committedBefore(context, term)) return undefined;
   return {
     rule: PARTIAL_RULES.advanceCommitIndex,
@@ -84,19 +85,30 @@ function oldCommit({ context, node }: SeenMessage, { log, term, commitIndex }: L
  * Checks a new commit index (§5.3, §5.4.2). Either the index was committed in an earlier term, or its entry is of the
  * leader's own term and a majority has acknowledged it.
  */
-function unfoundedCommit({ context, node }: SeenMessage, leader: LeaderLog, index: number): Finding | undefined {
+function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): Finding | undefined {
+  const { context, node, event } = seen;
+  const { findings, observations, logs } = context;
   const { term } = leader;
   const terms = leader.log.termAt(index, term);
-  if (terms.to === 0 || node.isUnsureIn(term)) return undefined;
-  const namesQuorum = context.observations.network?.namesProperties === true;
-  const acknowledged = onMajority(context, leader);
-  if (namesQuorum && Number.isFinite(acknowledged)) context.findings.checked(COMMIT_QUORUM);
+  if (terms.to === 0 || index <= context.snapshotIndex) return undefined;
+  if (node.isUnsureIn(term)) return void findings.allow('founder', event);
+  const namesQuorum = observations.network?.namesProperties === true;
   const isOwn = namesQuorum && terms.from === term;
-  if (index <= counted(context, leader) || index <= (isOwn ? context.snapshotIndex : committedBefore(context, term)))
+  const support = supportOf(context, leader, index);
+  const isCounted = !('copies' in support);
+  if (isOwn ? isCounted : index <= counted(context, leader) || index <= committedBefore(context, term)) {
+    const vouches = (earlier: LeaderLog) =>
+      index <= earlier.commitIndex || supportOf(context, earlier, index).is === 'certain';
+    if (!namesQuorum) return undefined;
+    if (support.is === 'certain' || (!isOwn && logs.before(term).some(vouches))) findings.checked(COMMIT_QUORUM);
+    else findings.allow('copies' in support ? 'acknowledgements' : support.is, event);
     return undefined;
+  }
+  if (namesQuorum) findings.checked(COMMIT_QUORUM);
   const did = `committed index ${index} in term ${term}`;
   const first = `No earlier leader can have committed index ${index}.`;
-  if (acknowledged >= index) {
+  const acknowledged = onMajority(context, leader);
+  if (!('copies' in support) || (!isOwn && acknowledged >= index)) {
     return {
       rule: PARTIAL_RULES.advanceCommitIndex,
       evidence: [
@@ -112,14 +124,21 @@ function unfoundedCommit({ context, node }: SeenMessage, leader: LeaderLog, inde
   const mayHave = [...context.nodes.values()].filter(
     (each) => each === node || each.mayHave({ index, term: terms.from }),
   );
-  const isOnMinority = isOwn || (terms.from === terms.to && mayHave.length < context.quorum);
+  const least = Math.min(context.quorums.commit, leastCommitQuorum(observations.network, support.voters));
+  const isOnMinority = isOwn || (terms.from === terms.to && mayHave.length < least);
+  const rule = namesQuorum && isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex;
+  if (support.is === 'half') context.quorums.commit = Math.min(context.quorums.commit, support.copies);
+  const { voters = [], unsure = [] } = node.possibleVoters?.[0] ?? {};
+  const others = voters.length > 0 ? [node.id, ...holders].filter((id) => ![...voters, ...unsure].includes(id)) : [];
+  const nodes = support.voters === context.nodes.size ? 'nodes' : 'voters';
   return {
-    rule: namesQuorum && isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex,
+    rule: support.is === 'half' ? COMMIT_BY_HALF : rule,
     evidence: [
       first,
       `In term ${term}, ${node.id} had received acknowledgements for index ${index} from ${enumerated(holders) || 'nobody'}.`,
+      ...(others.length > 0 ? [`At that time, ${enumerated(others)} had no vote.`] : []),
     ],
-    allowed: `to commit only what ${context.quorum} nodes had acknowledged in its term`,
-    did: `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,
+    allowed: `to commit only what ${quorumOf(observations.network, 'commit', support.voters)} ${nodes} had acknowledged in its term`,
+    did: `${did}, which at most ${support.copies} of ${support.voters} ${nodes} had acknowledged`,
   };
 }

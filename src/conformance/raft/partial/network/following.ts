@@ -64,12 +64,26 @@ export function onUnknownDelivered(
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, ...(context.nodes.get(peer)?.offered.keys() ?? []));
 }
 
-/** Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term. */
-export function onAckDelivered({ context, node, peer }: SeenMessage, term: number, matchIndex?: number): void {
+/**
+ * Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term.
+ *
+ * @param answer absent if the message is not known to be an answer to entries
+ */
+export function onAckDelivered(
+  { context, node, peer }: SeenMessage,
+  term: number,
+  matchIndex?: number,
+  answer?: Answer,
+): void {
   const leader = context.logs.of(term);
   if (leader?.leader !== node.id || node.shown.term > term) return;
-  const index = matchIndex ?? context.nodes.get(peer)?.offered.get(term)?.end ?? 0;
+  const follower = context.nodes.get(peer);
+  const index = matchIndex ?? follower?.offered.get(term)?.end ?? 0;
   leader.acknowledged.set(peer, Math.max(leader.acknowledged.get(peer) ?? 0, index));
+  if (answer?.success !== true) return;
+  const request = matchIndex === undefined ? follower?.receiptOf(answer.rpcNumber)?.message : undefined;
+  const certain = matchIndex ?? (request?.type === 'AppendEntries' ? lastIndexOf(request) : undefined) ?? 0;
+  leader.confirmed.set(peer, Math.max(leader.confirmed.get(peer) ?? 0, certain));
 }
 
 export function checkAnswerToLeader(seen: SeenMessage, answer: Answer): void {
@@ -108,7 +122,7 @@ function accepts(
   const most = node.offered.get(term)?.end ?? 0;
   // Allow any index that may have been committed in an earlier term, because a follower may answer with its commit
   // index.
-  if (index > most && index > committedBefore(context, term)) {
+  if (index > most && index > committedBefore(context, term) && !hasFetched(seen, leader, index)) {
     reportFinding(seen, {
       rule,
       evidence: [`The messages that had reached ${node.id} in term ${term} end at index ${most}.`],
@@ -120,9 +134,17 @@ function accepts(
   const entry = leader.knownUpTo(Math.min(index, most));
   const previous = request && previousOf(request);
   const needed = [previous !== undefined && previous.index <= index ? previous : undefined, entry];
-  const lacked = needed.find((point) => point && !node.mayHave(point));
+  const lacked = needed.find((point) => point && !node.mayHave(point) && !hasFetched(seen, leader, point.index));
   if (lacked !== undefined) acceptsWithout(seen, term, lacked, matchIndex !== undefined && matchIndex > lacked.index);
   else if (entry !== undefined) node.holds({ term, entry, line: event.line, by: 'acknowledged' });
+}
+
+/** Whether a snapshot that the network did not show can have brought the entry at `index`, which must be committed then. */
+function hasFetched({ context, node, event }: SeenMessage, { term, commitIndex }: LeaderLog, index: number): boolean {
+  if (node.fetchedIn !== term || index > Math.max(commitIndex, committedBefore(context, term + 1))) return false;
+  context.findings.allow('snapshot', event);
+  node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
+  return true;
 }
 
 /**
@@ -157,7 +179,8 @@ function rejects(seen: SeenMessage, { holdings, line }: FirstDelivery, request: 
   const { context, node } = seen;
   const { term } = request;
   const previous = previousOf(request);
-  if (previous === undefined) return;
+  // A follower may also refuse a request because it could not store the entries.
+  if (previous === undefined || context.observations.causes.mayHaveFailedWrite?.(node.id)) return;
   const rule = PARTIAL_RULES.reject;
   context.findings.checked(rule);
   const inTerm = ({ term: then, by }: (typeof holdings)[number]) => then === term && by === 'acknowledged';

@@ -29,6 +29,8 @@ export class LeaderLog {
   committed: { readonly entry: KnownEntry; readonly line: number } | undefined;
   /** The highest index that each follower may have acknowledged before the leader moved to a later term. */
   readonly acknowledged = new Map<NodeId, number>();
+  /** The same, as far as its answers say so for certain. */
+  readonly confirmed = new Map<NodeId, number>();
   /** Other nodes that have also acted as leader of this term. */
   readonly rivals = new Set<NodeId>();
   /** Whether this leader was already reported for a log that conflicts with another leader's. */

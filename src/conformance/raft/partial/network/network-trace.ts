@@ -1,10 +1,11 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../../core/history/raft/schema.js';
-import { majority, type NodeId } from '../../../../core/kernel/ids.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { PartialContext } from '../context.js';
 import type { PartialNode } from '../node.js';
 import { checkAnswerToLeader, onAckDelivered, onEntriesDelivered, onUnknownDelivered } from './following.js';
 import { LeaderLogs } from './leader-logs.js';
 import { onEntriesSent } from './leading.js';
+import { quorumOf } from './quorums.js';
 import { checkRecoveredState, onDurable } from './restarts.js';
 import type { NetworkContext, SeenMessage } from './seen-message.js';
 import { checkSentVote, checkVoteRequest, onVoteDelivered, onVoteRequestDelivered } from './votes.js';
@@ -24,13 +25,15 @@ export class NetworkTrace {
 
   constructor(context: PartialContext, nodes: ReadonlyMap<NodeId, PartialNode>, isDurable: boolean) {
     const watched = new Map([...nodes].map(([id, node]) => [id, new WatchedNode(node)]));
+    const { network } = context.observations;
     this.context = {
       ...context,
       nodes: watched,
       logs: new LeaderLogs(),
       isDurable,
       types: new Set(),
-      quorum: majority(nodes.size),
+      quorums: { election: quorumOf(network, 'election', nodes.size), commit: quorumOf(network, 'commit', nodes.size) },
+      defaultVoters: [{ voters: [...nodes.keys()] }],
       snapshotIndex: 0,
     };
   }
@@ -42,19 +45,25 @@ export class NetworkTrace {
     if (event.name === 'InitState') {
       const { joinedIndex, snapshotIndex = 0, snapshotTerm } = event;
       node.start(context.isDurable && joinedIndex === undefined);
-      // A server that rejoins with an empty disk counts as a new server, without the old votes.
-      if (joinedIndex !== undefined) node.votes.clear();
+      if (joinedIndex !== undefined) node.forgetVotes();
       if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
       context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
     }
+    if (event.name === 'InstallSnapshot') node.fetchedIn = event.term;
     if (event.name === 'Durable') onDurable(context, node, event);
     if (event.name === 'State') checkRecoveredState(context, node, event);
     if (event.name === 'State' && event.term !== undefined) node.hearsOf(event.term);
+    if (event.name === 'State' && event.possibleVoters) node.possibleVoters = event.possibleVoters;
     if (event.name === 'State' && event.voters) {
       const [voters = []] = event.voters;
       node.tellsVoters(voters.length > 0);
       if (voters.length === 0) return;
-      context.quorum = Math.min(context.quorum, majority(voters.length));
+      const { quorums, observations } = context;
+      for (const kind of ['election', 'commit'] as const)
+        quorums[kind] = Math.min(quorums[kind], quorumOf(observations.network, kind, voters.length));
+      const all = [...context.nodes.keys()];
+      if (voters.length < (context.defaultVoters[1]?.size ?? all.length))
+        context.defaultVoters = [{ voters: all }, { voters: all, size: voters.length }];
       for (const each of context.nodes.values()) each.mayBeNoVoter ||= !voters.includes(each.id);
     }
     if (event.name !== 'Send' && event.name !== 'Receive') return;
@@ -89,7 +98,7 @@ function delivered(seen: SeenMessage, message: PartialMessage): void {
       onEntriesDelivered(seen, message);
       break;
     case 'AppendEntriesResponse':
-      if (message.success !== false) onAckDelivered(seen, term, message.matchIndex);
+      if (message.success !== false) onAckDelivered(seen, term, message.matchIndex, message);
       break;
     case 'InstallSnapshot':
       onUnknownDelivered(seen, term, message.lastIncludedIndex);

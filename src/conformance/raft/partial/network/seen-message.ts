@@ -1,4 +1,4 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../../core/history/raft/schema.js';
+import type { PartialMessage, PartialTraceEvent, PossibleVoters } from '../../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { PartialContext } from '../context.js';
 import type { Finding } from '../findings.js';
@@ -14,11 +14,10 @@ export interface NetworkContext extends PartialContext {
   readonly logs: LeaderLogs;
   /** Whether the nodes are supposed to keep their term, vote and log across a restart. */
   readonly isDurable: boolean;
-  /**
-   * The smallest majority of any set of voters seen so far. The check uses the smallest, because the network cannot
-   * tell which configuration a node uses.
-   */
-  quorum: number;
+  /** The smallest quorums of any set of voters so far. The network cannot tell which configuration a node uses. */
+  readonly quorums: { election: number; commit: number };
+  /** For a leader whose `possibleVoters` the trace does not give: all nodes, or as few as the trace has had. */
+  defaultVoters: readonly PossibleVoters[];
   /** Entries up to this index are known to be committed, because a node started with a snapshot that covers them. */
   snapshotIndex: number;
   /** The types of the messages that were sent so far. */

@@ -127,6 +127,7 @@ function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean 
   const earlier = node.votes.get(term);
   node.votes.set(term, { candidate, process: node.process, line: event.line });
   context.findings.checked(rule);
+  if ((node.forgottenVotes.get(term) ?? candidate) !== candidate) context.findings.allow('forgotten-vote', event);
   if (earlier === undefined || earlier.candidate === candidate) return true;
   const [first, second] = [earlier.candidate, candidate].map((id) => (id === node.id ? 'itself' : id));
   const did = `voted for ${first} and for ${second} in term ${term}`;
@@ -169,7 +170,7 @@ export function checkElection(seen: SeenMessage, term: number): void {
   if (!context.types.has('RequestVote') || node.isUnsureIn(term)) return;
   const rule = PARTIAL_RULES.becomeLeader;
   const voters = [...(node.grants.get(term) ?? [])];
-  const needed = context.quorum;
+  const needed = context.quorums.election;
   context.findings.checked(rule);
   if (voters.length + 1 === needed) votesOnce(seen, term, node.id);
   if (voters.length + 1 >= needed) return;

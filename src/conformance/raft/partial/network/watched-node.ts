@@ -1,4 +1,4 @@
-import type { PartialMessage } from '../../../../core/history/raft/schema.js';
+import type { PartialMessage, PossibleVoters } from '../../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { KnownEntry } from '../known-log.js';
 import type { PartialNode } from '../node.js';
@@ -53,6 +53,10 @@ export class WatchedNode {
    * configuration.
    */
   mayBeNoVoter = false;
+  /** The configurations in which it may commit, the current one first. */
+  possibleVoters: readonly PossibleVoters[] | undefined;
+  /** The latest term in which it may have installed a snapshot that the network did not show. */
+  fetchedIn: number | undefined;
   shown: LatestSentTerm = { term: 0, line: 0 };
   /** Like `shown`, but only for votes and acknowledgements, which are not sent until the term is durable. */
   promised: LatestSentTerm = this.shown;
@@ -62,6 +66,8 @@ export class WatchedNode {
   inherited: { readonly promised: LatestSentTerm; readonly holdings: readonly HeldEntry[] } | undefined;
   /** The votes that the node has cast, by term. */
   readonly votes = new Map<number, { readonly candidate: NodeId; readonly process: number; readonly line: number }>();
+  /** By term: the candidate for which it had voted before it lost its disk. */
+  readonly forgottenVotes = new Map<number, NodeId>();
   /** The vote requests that the node has sent, by term. */
   readonly candidacies = new Map<number, { readonly last: KnownEntry | undefined; readonly line: number }>();
   /** By term: the nodes whose votes may have reached this node before it moved to a later term. */
@@ -95,6 +101,12 @@ export class WatchedNode {
     this.inherited = isDurable ? { promised: this.promised, holdings: this.holdings } : undefined;
     this.candidacies.clear();
     this.receipts.clear();
+  }
+
+  /** A server that rejoins with an empty disk counts as a new server, without the old votes. */
+  forgetVotes(): void {
+    for (const [term, { candidate }] of this.votes) this.forgottenVotes.set(term, candidate);
+    this.votes.clear();
   }
 
   hearsOf(term: number): void {

@@ -2,10 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadCatalogue } from 'assay';
+import type { CheckResult } from 'assay/plugin';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkTraceFiles } from '../../../../../src/run/recordings/check-trace-files.js';
 import { parseMapping } from '../../../../../src/systems/raft-messages/mapping.js';
 import { nightly } from '../../../../support/nightly.js';
+import { rowsOf } from '../../../results/properties/rows.js';
 import { brokenRules, Wire } from './wire.js';
 
 /** n0 commits an entry that only it has. */
@@ -15,19 +17,33 @@ function commitsAlone(wire: Wire): Wire {
 }
 
 describe('a broken rule', () => {
-  it('is a warning with its step, unless the user asked for the mapping', () => {
+  it('is a violation if it is a safety property, under the name that earlier releases gave it too', () => {
     const step =
       'n0 committed index 4 in term 1, which at most 1 of 3 nodes had acknowledged (raft-messages.ndjson, line 13)';
     expect(commitsAlone(new Wire()).conclude()).toMatchObject({
+      verdict: 'invalid',
+      summary: `The messages show a violation of Raft (CommitQuorum): ${step}.`,
+      anomalies: [{ kind: 'CommitQuorum', formerKind: 'AdvanceCommitIndex' }],
+    });
+  });
+
+  it('is otherwise a warning with its step, unless the user asked for the mapping', () => {
+    const leadsAlone = (wire: Wire) => {
+      wire.replicated().ask('n1', 'n0', 2, [3, 1]);
+      wire.append('n1', 'n0', 2, [3, 1]);
+      return wire.conclude();
+    };
+    const step = 'n1 led term 2 with at most 1 of 3 votes (raft-messages.ndjson, line 15)';
+    expect(leadsAlone(new Wire())).toMatchObject({
       verdict: 'valid',
       caveat: 'warning',
       anomalies: [],
-      summary: `Possible violation of AdvanceCommitIndex: ${step}. No safety property is known to be broken; with --mapping tutorial, any broken rule makes the run invalid.`,
-      facts: { 'warning: AdvanceCommitIndex': expect.stringContaining('According to the specification') },
+      summary: `Departure from BecomeLeader: ${step}. 6 messages break no safety property of Raft.`,
+      facts: { 'warning: BecomeLeader': expect.stringContaining('According to the specification') },
     });
-    expect(commitsAlone(new Wire({ mapping: {} })).conclude()).toMatchObject({
+    expect(leadsAlone(new Wire({ mapping: {} }))).toMatchObject({
       verdict: 'invalid',
-      summary: `The messages show a violation of Raft (AdvanceCommitIndex): ${step}.`,
+      summary: `The messages show a violation of Raft (BecomeLeader): ${step}.`,
     });
   });
 
@@ -38,9 +54,7 @@ describe('a broken rule', () => {
     writeFileSync(file, commitsAlone(new Wire()).saved.join('\n'));
     const catalogue = await loadCatalogue(process.cwd());
     const { checks, notes } = await checkTraceFiles([file], { spec: 'raft', budgetMs: 0, catalogue });
-    expect(checks[0]?.anomalies).toMatchObject([
-      { kind: 'AdvanceCommitIndex', title: expect.stringContaining('line 13)') },
-    ]);
+    expect(checks[0]?.anomalies).toMatchObject([{ kind: 'CommitQuorum', title: expect.stringContaining('line 13)') }]);
     expect(notes ?? []).toEqual([]);
   });
 });
@@ -59,12 +73,13 @@ describe('two votes in a term', () => {
     expect(voteTwice({ phase: 'a', sent_at: 1 }, { phase: 'a', sent_at: 2 })?.verdict).toBe('invalid');
   });
 
-  it('are legal if one is a pre-vote, and a warning if an unknown field may say so', () => {
+  it('are legal if one is a pre-vote, and cost the tick if an unknown field may say so', () => {
     expect(brokenRules(voteTwice({}, { isPreVote: true }))).toEqual([]);
-    expect(voteTwice({}, { dry_run: true })).toMatchObject({
-      caveat: 'warning',
-      summary: expect.stringContaining('The field `dryrun` may mark a pre-vote'),
-    });
+    const result = voteTwice({}, { dry_run: true }) as CheckResult;
+    expect([result.verdict, result.caveat]).toEqual(['valid', undefined]);
+    expect(rowsOf({ checks: [result] })['One vote in a term']).toMatch(
+      /^partly.*the field `dry_run` may mark a pre-vote; `{"RequestVote":{"preVote":"dry_run"}}` in --mapping FILE/,
+    );
   });
 
   it('are legal if one may answer a pre-vote of another type', () => {
@@ -82,11 +97,15 @@ describe('two votes in a term', () => {
     });
   });
 
-  it('are not judged if they are of different groups', () => {
-    expect(voteTwice({ shard: 0 }, { shard: 1 })).toMatchObject({
-      caveat: 'not-judged',
-      summary: expect.stringContaining('`shard`'),
-    });
+  it('are legal if they are of different groups', () => {
+    const wire = new Wire();
+    for (const [shard, leader] of ['n0', 'n2'].entries()) {
+      wire.agree(wire.ask(leader, 'n1', 1, undefined, { shard }));
+      wire.write(leader, 'n1', { type: 'append_entries', term: 1, prev_log_index: 1, entries: [], shard });
+    }
+    const result = wire.conclude() as CheckResult;
+    expect(result.summary).toBe('6 messages in 2 Raft groups break no safety property of Raft.');
+    expect(rowsOf({ checks: [result] })['Election Safety']).toMatch(/^partly.*`{"groups":"shard"}`/);
   });
 });
 
@@ -147,7 +166,7 @@ describe('messages that match nothing', () => {
       verdict: 'valid',
       caveat: 'not-judged',
       summary:
-        "No messages were checked: none matches the names of Maelstrom's Raft tutorial (unrecognized message types: prepare). If the nodes run Raft, name their messages with --mapping FILE.",
+        "Not checked: no message was recognized as Raft's (unrecognized types: prepare); if the nodes run Raft, name their messages with --mapping FILE.",
     });
     expect(gossip({ workload: 'broadcast' })).toBeUndefined();
   });
@@ -186,7 +205,7 @@ describe("a user's mapping", () => {
   }
 
   it('names types and fields, also nested ones', () => {
-    expect(run(text, 0)?.summary).toMatch(/^5 messages agree with Raft/);
+    expect(run(text, 0)?.summary).toMatch(/^5 messages break no safety property/);
     expect(run(text, 1)?.summary).toMatch(
       /n0 committed index 2 in term 1.* The log indexes shown here are the nodes' own indexes plus 1\.$/,
     );
@@ -195,13 +214,12 @@ describe("a user's mapping", () => {
   it('is no pass if a type or a field is misspelt', () => {
     expect(run(text.replace('"done"', '"dome"'), 1)).toMatchObject({
       verdict: 'unknown',
-      summary:
-        "Assay found no message that uses your mapping's name for AppendEntries.leaderCommit, so it could check only some of Raft's rules.",
+      summary: "Not checked: no message uses the mapping's name for AppendEntries.leaderCommit.",
     });
     expect(run(text.replace('"ballot"', '"ballet"'), 0)).toMatchObject({
       verdict: 'unknown',
       summary:
-        "Assay did not recognize any of the nodes' messages as RequestVoteResponse, so it could check only some of Raft's rules (unrecognized message types: ballot).",
+        'Not checked: no message was recognized as RequestVoteResponse (unrecognized types: ballot); if the nodes run Raft, name their messages with --mapping FILE.',
     });
   });
 
@@ -258,5 +276,6 @@ it('a leader that lacks a committed entry is only a warning if votes carry entri
     return wire.conclude();
   };
   expect(verdictWith({})?.verdict).toBe('invalid');
-  expect(verdictWith({ accepted: [] })).toMatchObject({ verdict: 'valid', caveat: 'warning' });
+  expect(verdictWith({ errors: [], peers: ['n0'] })?.verdict).toBe('invalid');
+  expect(verdictWith({ accepted: [{ term: 1 }] })).toMatchObject({ verdict: 'valid', caveat: 'warning' });
 });

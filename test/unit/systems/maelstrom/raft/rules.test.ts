@@ -44,7 +44,7 @@ const PAIRS: readonly Pair[] = [
   },
   {
     what: 'a commit without a copy, unless an earlier leader whose voters were unknown had sent the entry',
-    rule: 'AdvanceCommitIndex',
+    rule: 'CommitQuorum',
     title: 'n1 committed index 3 in term 2',
     context: TELLING,
     play(wire, bug) {
@@ -187,7 +187,7 @@ const PAIRS: readonly Pair[] = [
   },
   {
     what: 'a commit before the acknowledgement has arrived',
-    rule: 'AdvanceCommitIndex',
+    rule: 'CommitQuorum',
     title: 'n0 committed index 4 in term 1, which at most 1 of 3 nodes had acknowledged',
     play(wire, bug) {
       const answer = wire.answer(wire.replicated().append('n0', 'n1', 1, [3, 1], [1]));
@@ -197,7 +197,7 @@ const PAIRS: readonly Pair[] = [
   },
   {
     what: 'a commit by a leader that should have stepped down',
-    rule: 'AdvanceCommitIndex',
+    rule: 'CommitQuorum',
     title: 'n0 committed index 4 in term 1',
     play(wire, bug) {
       const answer = wire.answer(wire.replicated().append('n0', 'n1', 1, [3, 1], [1]));
@@ -377,8 +377,8 @@ describe('a trace of messages', () => {
     wire.append('n0', 'n1', 1, [3, 1], [], 3);
     wire.agree(wire.ask('n2', 'n1', 2));
     wire.append('n2', 'n1', 2);
-    const { verdict, anomalies = [] } = wire.conclude() ?? {};
-    expect([verdict, ...anomalies.map(({ kind }) => kind)]).toEqual([
+    const { verdict, anomalies = [], marked = [] } = wire.conclude() ?? {};
+    expect([verdict, ...[...anomalies, ...marked].map(({ kind }) => kind)]).toEqual([
       'invalid',
       'LeaderCompleteness',
       'HandleRequestVoteRequest',

@@ -25,6 +25,10 @@ export interface Trial {
   readonly nodes: readonly string[];
   readonly steps: number;
   readonly quirk?: Bug | Variant | undefined;
+  /** Default: true. */
+  readonly hasKills?: boolean;
+  /** Whether no message is duplicated, and no process repeats the id of an earlier one's request. Default: false. */
+  readonly isLikeTcp?: boolean;
   /** Turns a message of the tutorial, with indexes from 1 and no dummy entry, into what the node writes. */
   readonly dialect: (body: Body) => Body;
 }
@@ -76,8 +80,8 @@ class Node {
     private readonly quirk: Trial['quirk'],
   ) {}
 
-  restart(): void {
-    Object.assign(this, { inbox: [], outbox: [], role: 'follower', commit: 0, lastId: 0 });
+  restart(keepsIds = false): void {
+    Object.assign(this, { inbox: [], outbox: [], role: 'follower', commit: 0, lastId: keepsIds ? this.lastId : 0 });
     if (this.quirk === 'stores no vote') this.vote = undefined;
   }
 
@@ -175,7 +179,10 @@ class Node {
 }
 
 /** Runs a cluster under loss, duplication, reordering, partitions and kills, and shows its messages to the observer. */
-export function runThreaded({ seed, nodes: ids, steps, quirk, dialect }: Trial, observer: Observer): void {
+export function runThreaded(
+  { seed, nodes: ids, steps, quirk, dialect, hasKills = true, isLikeTcp }: Trial,
+  observer: Observer,
+): void {
   const random = new Random(seed);
   const nodes = ids.map(
     (id) =>
@@ -194,8 +201,8 @@ export function runThreaded({ seed, nodes: ids, steps, quirk, dialect }: Trial, 
   for (let step = 0; step < steps; step++) {
     const node = random.pick(nodes);
     if (random.chance(0.002)) isolated = ids.filter(() => random.chance(0.25));
-    if (random.chance(0.003)) {
-      node.restart();
+    if (random.chance(0.003) && hasKills) {
+      node.restart(isLikeTcp);
       observer.started?.(step, node.id);
     }
     if (node.role !== 'leader' && random.chance(0.012)) node.campaign();
@@ -212,7 +219,7 @@ export function runThreaded({ seed, nodes: ids, steps, quirk, dialect }: Trial, 
     }
     if (network.length === 0 || random.chance(0.2)) continue;
     const copy = any(network);
-    if (random.chance(0.1)) network.push(copy);
+    if (random.chance(0.1) && !isLikeTcp) network.push(copy);
     observer.delivered?.(step, copy.envelope);
     nodes.find(({ id }) => id === copy.packet.to)?.inbox.push(copy.packet);
   }

@@ -7,16 +7,18 @@ import { overhear } from './overheard.js';
 import type { Variant } from './threaded-raft.js';
 import { judge, observe } from './threads.setup.js';
 
+const IS_CLEAN = /^[\d,]+ messages break no safety property of Raft\.$/;
 const SEEDS = Array.from({ length: sized(2, 100) }, (_, at) => at + 1);
 
 describe('nodes with threads, under loss, duplication, reordering and kills', () => {
   it.each(Object.entries(DIALECTS))('break no rule if they are correct, and show a bug: %s', (_name, dialect) => {
     const results = SEEDS.map((seed) => judge(seed, undefined, dialect));
-    for (const result of results) expect(result?.summary).toContain('agree with Raft');
+    for (const result of results) expect(result?.summary).toMatch(IS_CLEAN);
     // With one seed in a hundred, no leader lasts until a commit.
     const committing = results.filter((result) => Number(result?.facts['in part: AdvanceCommitIndex']) > 0);
     expect(committing.length).toBeGreaterThanOrEqual(0.95 * SEEDS.length);
-    expect(judge(1, 'ignores logs when it votes', dialect)?.anomalies[0]?.kind).toBe('LeaderCompleteness');
+    const { anomalies = [] } = judge(1, 'ignores logs when it votes', dialect) ?? {};
+    expect(anomalies.map(({ kind }) => kind)).toContain('LeaderCompleteness');
   });
 
   it.each<[Variant, number]>([
@@ -49,7 +51,7 @@ describe('the reference Raft, with pre-votes, no-ops and snapshots', () => {
       const observer = observe([...new Set(trace.map(({ node }) => node))]);
       overhear(trace, new Random(seed), observer);
       const result = observer.conclude?.();
-      expect(result?.summary).toContain('agree with Raft');
+      expect(result?.summary).toMatch(IS_CLEAN);
       expect(result?.facts['checked ElectionSafety']).toBeGreaterThan(1);
     },
   );

@@ -1,0 +1,168 @@
+import { count, enumerated, type Micros } from 'assay/plugin';
+import { MESSAGE_PROPERTIES, type MessageProperty, type PeerMessages } from '../../core/contracts/peer-messages.js';
+import type { Allowance } from '../../core/contracts/trace-specification.js';
+import { namesInType } from './fields.js';
+import type { NameMapping } from './mapping.js';
+import type { RaftGroup } from './raft-group.js';
+import type { Reading } from './reading.js';
+import type { MessageCounts } from './tally.js';
+
+/** A reason why some properties get no tick. */
+export interface Doubt {
+  /** Empty if nothing has rested on it in this run. */
+  readonly properties: readonly MessageProperty[];
+  /** A clause: "the field `trial` may mark a pre-vote". */
+  readonly cause: string;
+  /** What settles it, if that is true of the nodes. */
+  readonly line?: NameMapping | undefined;
+  /** Whether the traffic suggests that line, so that `assay doctor` prints it. */
+  readonly isAdvised?: boolean;
+  /** The rules whose findings may be mere misreadings, and so are dropped. */
+  readonly voids?: readonly string[];
+  /** The properties that a safe variant of Raft may break in this way. Their findings are warnings. */
+  readonly excuses?: readonly string[];
+}
+
+export interface DoubtSettings extends Pick<PeerMessages, 'cannotShow'> {
+  /** When the history ended, or infinity before that. What is allowed for later is counted, but costs no tick. */
+  readonly endUs?: (() => Micros) | undefined;
+}
+
+const OF_LOGS = ['StateMachineSafety', 'LeaderCompleteness', 'LogMatching', 'LeaderAppendOnly'] as const;
+const OF_COMMITS = ['CommitQuorum', 'CommitByHalf', 'AdvanceCommitIndex'];
+
+const ANSWERS = [
+  { request: 'RequestVote', what: 'granted vote', property: 'VoteOnce', voids: ['VoteOnce', 'BecomeLeader'] },
+  { request: 'AppendEntries', what: 'acknowledgement', property: 'CommitQuorum', voids: OF_COMMITS },
+] as const;
+
+/** What needs each of Raft's fields. */
+const NEEDED_BY: Readonly<Record<string, readonly MessageProperty[]>> = {
+  lastLogIndex: ['LeaderCompleteness'],
+  lastLogTerm: ['LeaderCompleteness'],
+  granted: ['VoteOnce'],
+  prevLogIndex: [...OF_LOGS, 'CommitQuorum'],
+  prevLogTerm: OF_LOGS,
+  entries: [...OF_LOGS, 'CommitQuorum'],
+  leaderCommit: ['CommitQuorum', 'LeaderCompleteness', 'StateMachineSafety'],
+  success: ['CommitQuorum', 'LogMatching'],
+};
+
+/** The doubts that remain under one reading, the most telling first. */
+export function doubtsOf(reading: Reading, settings: DoubtSettings): Doubt[] {
+  const groups = [...reading.groups.values()].filter(({ tally }) => tally.judged > 0);
+  const ofAdapter = MESSAGE_PROPERTIES.flatMap((property): Doubt | [] => {
+    const cause = settings.cannotShow?.[property];
+    return cause === undefined ? [] : { properties: [property], cause };
+  });
+  const endUs = settings.endUs?.() ?? Number.POSITIVE_INFINITY;
+  const all = [
+    ...ofAdapter,
+    ...ofFields(groups),
+    ...ofAnswers(groups, reading.settings.ofServers),
+    ...groups.flatMap((group) => ofGroup(group, endUs)),
+  ];
+  const keyOf = ({ cause, properties }: Doubt): string => `${cause} ${properties}`;
+  return [...new Map(all.map((doubt) => [keyOf(doubt), doubt])).values()];
+}
+
+/** The fields that no group has shown under a name that Assay knows. */
+function ofFields(groups: readonly RaftGroup[]): Doubt[] {
+  const lacksIndexes = groups.some(({ trace }) => trace.evidence().allowed.has('acknowledgements'));
+  const missing = groups.flatMap(({ translator }) => translator.unmapped.missing());
+  return missing.flatMap(({ kind, field, candidates }): Doubt | [] => {
+    if (groups.some(({ translator }) => translator.unmapped.has(kind, field))) return [];
+    // Without a candidate, the field has been zero and omitted.
+    if (candidates.length === 0 && field !== 'leaderCommit') return [];
+    const line = { [kind]: { [field]: [candidates.join(' or ') || '…'] } };
+    const cause = `no ${kind} has a field that Assay knows as its \`${field}\``;
+    return { properties: NEEDED_BY[field] ?? (lacksIndexes ? ['CommitQuorum'] : []), cause, line, isAdvised: true };
+  });
+}
+
+/** Answers that were not recognized may explain what a leader does. A server's decoder may even have skipped them. */
+function ofAnswers(groups: readonly RaftGroup[], ofServers: boolean): Doubt[] {
+  const any = (holds: (tally: MessageCounts) => unknown): boolean => groups.some(({ tally }) => holds(tally));
+  const doubts = ANSWERS.flatMap(({ request, what, property, voids }): Doubt | [] => {
+    const answer = `${request}Response` as const;
+    if (!any(({ read, agreed }) => agreed && read.has(request)) || any(({ agreed }) => agreed?.has(answer))) return [];
+    const isRead = any(({ read }) => read.has(answer));
+    if (!ofServers && !any(({ others }) => others > 0)) return [];
+    const line = isRead ? undefined : { [answer]: { type: ['…'] } };
+    return { properties: [property], cause: `no ${what} was recognized`, line, voids };
+  });
+  if (!any(({ unreadable }) => unreadable > 0)) return doubts;
+  const voids = ['BecomeLeader', ...OF_COMMITS];
+  return [...doubts, { properties: MESSAGE_PROPERTIES, cause: 'some messages could not be read', voids }];
+}
+
+function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: RaftGroup, endUs: Micros): Doubt[] {
+  const { allowed, broken } = trace.evidence();
+  const needs = (allowance: Allowance): boolean => (allowed.get(allowance)?.firstUs ?? endUs) < endUs;
+  const doubts: Doubt[] = [];
+  const add = (applies: unknown, property: MessageProperty, cause: string, more?: Partial<Doubt>): void => {
+    if (applies) doubts.push({ properties: [property], cause, ...more });
+  };
+  for (const [type, { isOfLeaders, hasContent, rival }] of translator.others.types) {
+    const isByType = translator.names.mapping.groups?.some((field) => field.startsWith('type.'));
+    const names = isByType ? namesInType(type).slice(-1) : [type];
+    const line = isOfLeaders && !hasContent ? { heartbeat: names } : { ignore: names };
+    const what = `\`${type}\` was not understood, and may ${hasContent ? 'carry or acknowledge entries' : `be ${isOfLeaders ? "a leader's heartbeat" : 'an acknowledgement'}`}`;
+    const properties: MessageProperty[] = needs('acknowledgements') ? ['CommitQuorum'] : [];
+    if (!tally.read.has('RequestVote') && !isOfLeaders) properties.push('VoteOnce');
+    doubts.push({ properties, cause: what, line: /snap/i.test(type) ? undefined : line, isAdvised: !hasContent });
+    add(
+      rival && isOfLeaders,
+      'ElectionSafety',
+      `\`${type}\` may be a leader's heartbeat, and was also sent by ${rival}`,
+      { line },
+    );
+  }
+  add(needs('acknowledgements'), 'CommitQuorum', 'a commit rests on an answer whose outcome or index is unknown');
+  const isOutside = voters.mayBeFewer && voters.electors.size < trace.nodes.length;
+  add(
+    needs('voters'),
+    'CommitQuorum',
+    isOutside
+      ? 'a commit is legal only if some nodes are no voters; give `voters`'
+      : 'the voters were in doubt during a commit',
+  );
+  add(needs('founder'), 'CommitQuorum', "the voters of the cluster's founder are unknown");
+  add(needs('void-term'), 'CommitQuorum', "a leader's commits could not be judged, because its log was in doubt");
+  const commit = Object.assign((all: number) => Math.ceil(all / 2), {
+    toString: () => '(voters) => Math.ceil(voters / 2)',
+  });
+  add(broken.CommitByHalf, 'CommitQuorum', 'half of the voters commit, which is safe if more than half elect', {
+    line: { quorums: { commit } },
+    isAdvised: true,
+  });
+  add(unsynced.found.has('acknowledgement'), 'CommitQuorum', 'a node acknowledged entries that it had not synced');
+  add(unsynced.found.has('vote'), 'VoteOnce', 'a node voted without a sync');
+  add(needs('forgotten-vote'), 'VoteOnce', 'a node voted again in a term after it may have lost its disk');
+  add(
+    trace.conclude().marked?.some(({ kind }) => kind === 'VoteOnce'),
+    'VoteOnce',
+    'a node that need not keep its state voted again after a restart',
+  );
+  add(translator.unclearVotes, 'VoteOnce', `${count(translator.unclearVotes, 'vote')} may have been pre-votes`, {
+    line: { RequestVoteResponse: { preVote: ['…'] } },
+  });
+  const types = [...snapshots.types].slice(0, 3);
+  const fetched = `a follower may have fetched a snapshot with ${enumerated(types.map((type) => `\`${type}\``)) || 'traffic that was not understood'}`;
+  add(allowed.has('snapshot'), 'LogMatching', fetched, { line: types.length > 0 ? { ignore: types } : undefined });
+  const witnesses = [...translator.witnesses.suspected].sort();
+  const without = `${enumerated(witnesses)} got entries without their commands, as a witness does`;
+  if (witnesses.length > 0)
+    doubts.push({
+      properties: ['LogMatching', 'LeaderAppendOnly'],
+      cause: without,
+      line: { witnesses },
+      isAdvised: true,
+    });
+  const paxos = tally.votesCarryEntries
+    ? 'the votes carry entries'
+    : allowed.has('own-term') && 'a leader gives old entries its own term';
+  const properties = [...OF_LOGS, 'CommitQuorum'] as const;
+  if (paxos) doubts.push({ properties, cause: `${paxos}, as in Paxos`, excuses: properties });
+  return doubts;
+}

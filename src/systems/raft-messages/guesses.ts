@@ -1,0 +1,120 @@
+import type { PartialMessage } from 'assay/plugin';
+import { MESSAGE_PROPERTIES } from '../../core/contracts/peer-messages.js';
+import { isObject } from '../maelstrom/lines.js';
+import type { Doubt } from './doubts.js';
+import { FieldPath, type Fields, namesInType, normalizeName } from './fields.js';
+import { GroupCandidate, GroupKey, newPart, notePart, textOf } from './group-keys.js';
+import type { NameMapping } from './mapping.js';
+import { PreVoteCandidate } from './pre-vote-flags.js';
+import type { Reading } from './reading.js';
+import type { Written } from './traffic.js';
+
+const MOST = { fields: 1000, depth: 3 };
+
+/** Another way to read the traffic that fits it. */
+export interface Guess extends Doubt {
+  /** What the mapping would have to add for that reading. */
+  readonly reading: NameMapping;
+  /** Whether the traffic itself suggests it, even if it explains no finding. */
+  readonly isLikely: boolean;
+}
+
+/** Watches the fields that the mapping does not know, for readings other than the plain one. */
+export class Guesses {
+  private readonly fields = new Set<string>();
+  private groups: GroupCandidate[] = [];
+  private flags: { readonly path: FieldPath; readonly candidate: PreVoteCandidate; isInAnswers: boolean }[] = [];
+  private readonly all = newPart();
+  private readonly leaders = new Set<string>();
+
+  constructor(private readonly plain: Reading) {}
+
+  observe(written: Written, fields: Fields | undefined, message: PartialMessage): void {
+    const { type, term } = message;
+    const isRequest = type === 'RequestVote' || type === 'AppendEntries';
+    // A decoder that names groups knows them. A declared pre-vote says nothing about terms.
+    if (written.group !== undefined || ('preVote' in message && message.preVote)) return;
+    if (!isRequest && type !== 'RequestVoteResponse' && type !== 'AppendEntriesResponse') return;
+    if (isRequest) this.discover(written, type);
+    for (const group of this.groups) group.observe(written, fields, message);
+    if (this.groups.some(({ isRefuted }) => isRefuted)) this.groups = this.groups.filter(({ isRefuted }) => !isRefuted);
+    const { leaders } = this;
+    const mayBeNew = type === 'AppendEntries' && this.flags.length > 0;
+    const isNewLeader = mayBeNew && leaders.size < leaders.add(`${written.link.from} ${term}`).size;
+    for (const flag of fields ? this.flags : []) {
+      const value = type.startsWith('RequestVote') ? flag.path.read(fields as Fields) : undefined;
+      if (type === 'RequestVote') flag.candidate.requested(written.link.from, term, textOf(value));
+      else if (isNewLeader) flag.candidate.led(written.link.from, term);
+      else flag.isInAnswers ||= value !== undefined && flag.path.names[0] !== 'type';
+    }
+    if (type === 'RequestVote') this.flags = this.flags.filter(({ candidate }) => !candidate.isRefuted);
+    if (isRequest) notePart(this.all, written.link, message);
+  }
+
+  /** Those that fit all traffic so far. */
+  fitting(): Guess[] {
+    const groups = this.groups
+      .filter(({ fits }) => fits)
+      .map(({ key: { field }, isLikely }): Guess => {
+        const cause = `${field === 'port' ? 'the port' : `the field \`${field}\``} seems to separate Raft groups`;
+        return {
+          properties: MESSAGE_PROPERTIES,
+          cause,
+          line: { groups: [field] },
+          reading: { groups: [field] },
+          isLikely,
+        };
+      });
+    const flags = this.flags.flatMap(({ candidate: { flag, field }, isInAnswers }): Guess | [] => {
+      if (flag === undefined) return [];
+      const preVote = [flag.name];
+      const line = { RequestVote: { preVote }, ...(isInAnswers && { RequestVoteResponse: { preVote } }) };
+      const cause = `the field \`${field}\` may mark a pre-vote`;
+      return { properties: ['VoteOnce'], cause, line, reading: line, isLikely: flag.isLikely };
+    });
+    const all = [...this.plain.groups.values()].map(({ translator }) => translator.indexes);
+    const commits = all
+      .filter(({ lineForCommits }) => lineForCommits)
+      .slice(0, 1)
+      .map(({ lineForCommits: line, pastTheEnd }): Guess => {
+        const cause = 'the commit index begins above the log, so it may be a length';
+        const reading = { commitIsLength: true };
+        return { properties: ['CommitQuorum'], cause, line, reading, isLikely: false, isAdvised: pastTheEnd !== 0 };
+      });
+    return [...groups, ...flags, ...commits];
+  }
+
+  private discover({ envelope, port }: Written, kind: 'RequestVote' | 'AppendEntries'): void {
+    if (port !== undefined) this.add('port', false);
+    if (envelope === undefined || this.fields.size > MOST.fields) return;
+    const visit = (object: Readonly<Record<string, unknown>>, prefix: string, depth: number): void => {
+      for (const name in object) {
+        const value = object[name];
+        if (depth === 1 && OF_CALLS.includes(name)) continue;
+        if (isObject(value) && !ArrayBuffer.isView(value)) {
+          if (depth < MOST.depth) visit(value, `${prefix}${name}.`, depth + 1);
+        } else if (!this.plain.names.knows(kind, normalizeName(name)) && !(Array.isArray(value) && isObject(value[0])))
+          // `transfer` is a field of the trace format.
+          this.add(prefix + name, kind === 'RequestVote' && name !== 'transfer');
+      }
+    };
+    visit(envelope.body, '', 1);
+    const { type } = envelope.body;
+    if (typeof type !== 'string' || this.fields.has(`type=${type}`)) return;
+    this.fields.add(`type=${type}`);
+    const names = namesInType(type);
+    if (names.length > 1) for (const at of names.keys()) this.add(`type.${at}`, kind === 'RequestVote');
+  }
+
+  private add(field: string, mayBeFlag: boolean): void {
+    const { fields, all, plain } = this;
+    const { groups, RequestVote } = plain.settings.mapping;
+    if (fields.size < fields.add(field).size && groups === undefined)
+      this.groups.push(new GroupCandidate(new GroupKey(field, plain.names), all));
+    if (!mayBeFlag || RequestVote?.preVote || fields.size === fields.add(`${field}?`).size) return;
+    const candidate = new PreVoteCandidate(field, all.led.size > 0 && all.campaigns.size > 0);
+    this.flags.push({ path: new FieldPath(field), candidate, isInAnswers: false });
+  }
+}
+
+const OF_CALLS = ['type', 'msg_id', 'in_reply_to'];

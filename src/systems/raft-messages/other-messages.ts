@@ -1,0 +1,158 @@
+import type { NodeId, PartialMessage } from 'assay/plugin';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { isObject } from '../maelstrom/lines.js';
+import type { TrackedMessage } from '../maelstrom/message.js';
+import { type FieldFinder, type Fields, namesInType, normalizeName, wholeNumberIn } from './fields.js';
+import type { IndexConverter } from './indexes.js';
+import { MESSAGE_KINDS } from './mapping.js';
+import { isId, OpenRequests } from './open-requests.js';
+import type { UnmappedFields } from './unmapped-fields.js';
+
+const MOST = { types: 50, terms: 1000, text: 64 };
+
+/** What is known of a type of message that is none of Raft's four kinds, but has a term. */
+export interface OtherType {
+  /** Whether only nodes that have campaigned or led in the message's term have sent it. */
+  isOfLeaders: boolean;
+  /** Whether it may hold entries or a snapshot, or, if a follower sends it, an index. */
+  hasContent: boolean;
+  /** Set if two nodes have sent it in one term: "n2 in term 3". */
+  rival?: string;
+}
+
+/** A request of another type. Its answer is of that type too, whatever it is called. */
+export interface OtherRequest {
+  readonly type: string;
+  readonly isHeartbeat: boolean;
+}
+
+/**
+ * Translates the messages that are none of Raft's four kinds. A leader's heartbeat is a request without entries. Any other
+ * message with a term is kept, because it may explain what its receiver knows.
+ */
+export class OtherMessages {
+  /** The types that the mapping does not explain. */
+  readonly types = new Map<string, OtherType>();
+  /** The type of the last message, if it may have asked for a snapshot or brought one. The reader resets it. */
+  unexplained: string | undefined;
+  private readonly open = new OpenRequests<OtherRequest | 'raft'>();
+  private readonly terms = new Map<number, { readonly candidates: Set<NodeId>; leader?: NodeId; sender?: NodeId }>();
+  private readonly ledTerms = new Map<NodeId, number>();
+
+  constructor(
+    private readonly names: FieldFinder,
+    private readonly indexes: IndexConverter,
+    private readonly unmapped: UnmappedFields,
+  ) {}
+
+  noteRequest(envelope: TrackedMessage, { type, term }: PartialMessage): void {
+    const known = this.termOf(term);
+    known.candidates.add(envelope.writer);
+    // A restarted node reuses its ids, so that of an earlier request of another type no longer says what is answered.
+    if (this.types.size > 0 || this.names.mapping.heartbeat || this.names.mapping.ignore) this.asks(envelope, 'raft');
+    if (type !== 'AppendEntries') return;
+    known.leader ??= envelope.writer;
+    this.ledTerms.set(envelope.writer, term);
+  }
+
+  /** The request of another type that the message answers. */
+  askedBy({ writer, dest, body }: TrackedMessage): OtherRequest | undefined {
+    const asked = isId(body.in_reply_to) ? this.open.answered(`${dest} ${writer} ${body.in_reply_to}`) : undefined;
+    return asked === 'raft' ? undefined : asked;
+  }
+
+  /** Whether the writer leads the message's term, or may have just won it, and the message has no content. */
+  mayLead({ writer }: TrackedMessage, fields: Fields): boolean {
+    const known = this.terms.get(this.number(fields, 'AppendEntries', 'term') ?? -1);
+    const leads = known?.candidates.has(writer) === true && (known.leader ?? writer) === writer;
+    return leads && !this.unmapped.hasAny(fields, 'AppendEntries', (value) => isObject(value) && 'key' in value);
+  }
+
+  isDeclared({ body }: TrackedMessage): boolean {
+    const { heartbeat, ignore } = this.names.mapping;
+    return isAmong(heartbeat, body.type) || isAmong(ignore, body.type);
+  }
+
+  /** @param hasOwnName whether a mapping can name its type, without taking any of Raft's messages for it */
+  read(
+    envelope: TrackedMessage,
+    fields: Fields,
+    asked: OtherRequest | undefined,
+    hasOwnName: boolean,
+  ): PartialMessage | undefined {
+    const { names, indexes } = this;
+    const { writer, dest, body } = envelope;
+    const type = asked?.type ?? String(body.type ?? 'no type');
+    const ignores = isAmong(names.mapping.ignore, type) || isAmong(names.mapping.ignore, body.type);
+    const isDeclared = isAmong(names.mapping.heartbeat, type);
+    const isSnapshot = names.ofServers && /snap/i.test(type);
+    const given = MESSAGE_KINDS.map((kind) => this.number(fields, kind, 'term')).find((each) => each !== undefined);
+    // A server may send a snapshot as plain bytes.
+    const term = given ?? (isSnapshot && !asked ? this.ledTerms.get(writer) : undefined);
+    if (ignores || term === undefined || term < 0) {
+      if (ignores) this.asks(envelope, { type, isHeartbeat: false });
+      else if (!isDeclared) this.unexplained = type;
+      return undefined;
+    }
+    const known = this.termOf(term);
+    const isAnswer = asked !== undefined || Boolean(body.in_reply_to);
+    const isLeader = !isAnswer && (isDeclared || known.leader === writer);
+    const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
+    const hasData = /snap/i.test(type) || this.unmapped.hasAny(fields, 'RequestVote', holdsData);
+    const isNamed = isDeclared || asked?.isHeartbeat === true || (!hasData && /heart_?beat/i.test(type));
+    const isHeartbeat = isLeader && (isNamed || (!hasData && commit !== undefined));
+    const hasIndex = !isLeader && this.unmapped.hasAny(fields, 'AppendEntriesResponse', (n) => indexes.mayExceed(0, n));
+    if (!isDeclared && hasOwnName && this.types.size < MOST.types) {
+      const other = getOrAdd(this.types, type, () => ({ isOfLeaders: true, hasContent: false }));
+      if (!asked) other.hasContent ||= hasData || (hasIndex && !known.candidates.has(writer));
+      if (!asked) other.isOfLeaders &&= !isAnswer && known.candidates.has(writer);
+      if (!asked && !hasData && other.isOfLeaders && (known.leader ?? known.sender ?? writer) !== writer)
+        other.rival ??= `${writer} in term ${term}`;
+      if (!asked && other.isOfLeaders) known.sender ??= writer;
+    }
+    if (!isAnswer) this.asks(envelope, { type, isHeartbeat: isHeartbeat || isNamed });
+    if (isHeartbeat) {
+      known.leader ??= writer;
+      return { type: 'AppendEntries', term, entries: [], leaderCommit: indexes.leaderCommit(commit, { term }) };
+    }
+    const match =
+      isNamed && known.leader === dest ? this.number(fields, 'AppendEntriesResponse', 'matchIndex') : undefined;
+    if (match)
+      return { type: 'AppendEntriesResponse', term, success: true, matchIndex: indexes.matchIndex(match, undefined) };
+    if (isNamed && (isDeclared || !hasIndex)) return undefined;
+    this.unexplained = type;
+    // A snapshot without further entries explains an acknowledgement only up to its own end.
+    const end = Number(fields.get('lastincludedindex') ?? Number.NaN) + indexes.shift;
+    const hasEntries = [...fields.values()].some((value) => Array.isArray(value) && value.some(isObject));
+    const isPlain = isSnapshot && !isAnswer && Number.isSafeInteger(end) && end > 0 && !hasEntries;
+    return isPlain ? { type: 'InstallSnapshot', term, lastIncludedIndex: end } : { type: 'Other', term };
+  }
+
+  private asks({ writer, dest, body }: TrackedMessage, request: OtherRequest | 'raft'): void {
+    if (isId(body.msg_id)) this.open.delivered(`${writer} ${dest} ${body.msg_id}`, request);
+  }
+
+  private termOf(term: number) {
+    if (this.terms.size > MOST.terms) this.terms.delete(this.terms.keys().next().value as number);
+    return getOrAdd(this.terms, term, () => ({ candidates: new Set<NodeId>() }));
+  }
+
+  private number(fields: Fields, kind: (typeof MESSAGE_KINDS)[number], field: string): number | undefined {
+    const value = this.names.get(fields, kind, field as never);
+    const number = this.names.ofServers ? wholeNumberIn(value) : value;
+    return Number.isSafeInteger(number) ? (number as number) : undefined;
+  }
+}
+
+/** Whether a mapping's list has the whole type, or one of its names. */
+function isAmong(list: readonly string[] | undefined, type: unknown): boolean {
+  if (list === undefined || typeof type !== 'string') return false;
+  const names = [type, ...namesInType(type)].map(normalizeName);
+  return list.some((name) => names.includes(normalizeName(name)));
+}
+
+function holdsData(value: unknown): boolean {
+  if (typeof value === 'string') return value.length > MOST.text;
+  if (Array.isArray(value) || ArrayBuffer.isView(value)) return (value as unknown[]).length > 0;
+  return isObject(value) && Object.values(value).some(holdsData);
+}

@@ -1,0 +1,270 @@
+import type { CheckResult } from 'assay/plugin';
+import { describe, expect, it } from 'vitest';
+import { namedBody } from '../../../../src/systems/decoders/named.js';
+import { rowsOf } from '../../results/properties/rows.js';
+import { Peers } from './peers.js';
+
+/** Servers that call each other in their own words. */
+class Servers extends Peers {
+  /** Further fields of each request, and the port that it goes to. */
+  extra: object = {};
+  port = 7000;
+  wrap = (answer: object): object => answer;
+  private calls = 0;
+
+  call(from: string, to: string, type: string, request: object, answer?: object): void {
+    const id = ++this.calls;
+    this.write(from, to, { body: { ...namedBody({ ...this.extra, ...request }, type), msg_id: id } }, this.port)();
+    if (answer) this.write(to, from, { body: { ...namedBody(this.wrap(answer)), in_reply_to: id } }, this.port)();
+  }
+
+  vote(from: string, to: string, term: number, [lastLogIndex, lastLogTerm] = [0, 0], more = {}): this {
+    this.call(from, to, 'RequestVote', { term, lastLogIndex, lastLogTerm, ...more }, { term, voteGranted: true });
+    return this;
+  }
+
+  append(
+    from: string,
+    to: string,
+    term: number,
+    [prevLogIndex, prevLogTerm]: number[],
+    commands: string[],
+    leaderCommit = 0,
+    success = true,
+  ): this {
+    const entries = commands.map((command) => ({ term, command }));
+    this.call(from, to, 'AppendEntries', { term, prevLogIndex, prevLogTerm, entries, leaderCommit }, { term, success });
+    return this;
+  }
+
+  get result(): CheckResult {
+    return this.reader.conclude();
+  }
+
+  /** The verdict, with the kind of each violation or warning. */
+  get outcome(): string {
+    const { verdict, anomalies, marked = [] } = this.result;
+    return [verdict, ...new Set([...anomalies, ...marked].map(({ kind }) => kind))].join(' ');
+  }
+
+  row(name: string): string | undefined {
+    return rowsOf({ checks: [this.result] })[name];
+  }
+}
+
+describe('two leaders of one term', () => {
+  const lead = (servers: Servers, change: (at: number) => void): Servers => {
+    for (const [at, leader] of ['n0', 'n1'].entries()) {
+      change(at);
+      servers.vote(leader, 'n2', 1).append(leader, 'n2', 1, [0, 0], [leader]);
+    }
+    return servers;
+  };
+  const withField = (extra: (at: number) => object, settings?: ConstructorParameters<typeof Peers>[0]) => {
+    const servers = new Servers(settings);
+    return lead(servers, (at) => (servers.extra = extra(at)));
+  };
+
+  it.each<[string, (at: number) => object]>([
+    ['tablet', (at) => ({ tablet: at + 7 })],
+    ['timeline_id', (at) => ({ timeline_id: at ? 'b' : undefined })],
+    ['route.uuid', (at) => ({ route: { version: 1, uuid: [0, at + 1] } })],
+  ])('are no violation if `%s` separates groups, and earn their tick once that is declared', (field, extra) => {
+    const guessed = withField(extra);
+    expect(guessed.outcome).toBe('valid');
+    expect(guessed.row('Election Safety')).toMatch(new RegExp(`^partly: 2 elections.*\`groups: '${field}'\``));
+    expect(guessed.result.facts['findings that another reading explains']).toBeGreaterThan(0);
+    expect(withField(extra, { mapping: { groups: [field] } }).row('Election Safety')).toBe('holds: 2 elections');
+    expect(withField(extra, { mapping: { groups: [] } }).outcome).toMatch(/^invalid ElectionSafety/);
+  });
+
+  it('are no violation on two ports', () => {
+    const servers = new Servers();
+    expect(lead(servers, (at) => (servers.port = 7001 + at)).outcome).toBe('valid');
+    expect(servers.row('Election Safety')).toContain("`groups: 'port'`");
+  });
+
+  it.each<[string, (at: number) => object]>([
+    ['is constant', () => ({ cluster_id: 9 })],
+    ['names the sender', (at) => ({ origin: `n${at}:7000` })],
+    ['is the id of a node', (at) => ({ sender_id: at + 1 })],
+  ])('are a violation beside a field that %s', (_, extra) => {
+    expect(withField(extra).outcome).toMatch(/^invalid ElectionSafety.*VoteOnce/);
+  });
+
+  it('are a violation beside a field whose groups would share a log', () => {
+    const servers = new Servers();
+    servers.extra = { epoch: 5 };
+    servers
+      .vote('n0', 'n2', 1)
+      .append('n0', 'n2', 1, [0, 0], ['a'])
+      .vote('n0', 'n2', 2, [1, 1])
+      .append('n0', 'n2', 2, [1, 1], []);
+    servers.extra = { epoch: 6 };
+    expect(servers.vote('n1', 'n2', 2, [1, 1]).append('n1', 'n2', 2, [1, 1], []).outcome).toMatch(
+      /^invalid ElectionSafety/,
+    );
+  });
+
+  it('hide no violation within a group, whose trace is saved', () => {
+    const files = new Set<string>();
+    const servers = withField((at) => ({ tablet: at + 7 }), { save: (file) => files.add(file) });
+    const [anomaly, ...others] = servers.append('n1', 'n2', 1, [1, 1], ['b'], 2).result.anomalies;
+    expect([anomaly?.kind, others]).toEqual(['CommitQuorum', []]);
+    expect(files).toContain(/^in group 8, .*\((.*), line/.exec(anomaly?.title ?? '')?.[1]);
+  });
+
+  it('are no violation if the second group appears after more traffic than is kept', () => {
+    const servers = new Servers().vote('n0', 'n2', 1).append('n0', 'n2', 1, [0, 0], ['x'.repeat(17 * 2 ** 20)]);
+    servers.extra = { tablet: 1 };
+    expect(servers.vote('n1', 'n2', 1).append('n1', 'n2', 1, [0, 0], ['b']).outcome).toBe('valid');
+    expect(servers.row('Election Safety')).toMatch(/^unchecked.*`groups: 'tablet'`/);
+  });
+
+  it('cost the tick if one only sends heartbeats, and are a violation once those are declared', () => {
+    const play = (servers: Servers) => {
+      servers.vote('n0', 'n1', 1).append('n0', 'n1', 1, [0, 0], ['a']);
+      servers.call('n2', 'n1', 'RequestVote', { term: 1, lastLogIndex: 0 });
+      servers.call('n2', 'n1', 'Ping', { term: 1 });
+      return servers;
+    };
+    expect(play(new Servers()).row('Election Safety')).toMatch(/^partly.*`mapping: { heartbeat: 'Ping' }`/);
+    expect(play(new Servers({ mapping: { heartbeat: ['Ping'] } })).outcome).toMatch(/^invalid ElectionSafety/);
+  });
+});
+
+describe('two votes in a term', () => {
+  const outcomeWith = (first: object, second: object) =>
+    new Servers()
+      .vote('n0', 'n1', 1, [0, 0], first)
+      .append('n0', 'n1', 1, [0, 0], [])
+      .vote('n2', 'n1', 1, [0, 0], second).outcome;
+
+  it.each<[object, object, string]>([
+    [{}, { trial: true }, 'valid'],
+    [{ trial: true }, {}, 'invalid VoteOnce'],
+    [{}, { transfer: true }, 'invalid VoteOnce'],
+    [{ priority: 3 }, { priority: 4 }, 'invalid VoteOnce'],
+  ])("with %j in the winner's request and %j in the other are %s", (first, second, outcome) => {
+    expect(outcomeWith(first, second)).toBe(outcome);
+  });
+});
+
+describe('the commit of a refused entry', () => {
+  const refuses = (servers: Servers) =>
+    servers.vote('n0', 'n1', 1).append('n0', 'n1', 1, [0, 0], ['a']).append('n0', 'n2', 1, [1, 1], ['b'], 1, false);
+  const commits = (servers: Servers) => servers.append('n0', 'n1', 1, [1, 1], [], 2);
+
+  it.each<[string, (answer: object) => object]>([
+    ['success', (data) => ({ success: true, data })],
+    [
+      'ok, if false is omitted',
+      (answer) => ({ ok: true, result: { ...answer, success: Object(answer).success || undefined } }),
+    ],
+  ])("is a violation in spite of an envelope's %s", (_, wrap) => {
+    expect(commits(refuses(Object.assign(new Servers(), { wrap }))).outcome).toBe('invalid CommitQuorum');
+  });
+
+  it.each([
+    ['Heartbeat', {}, /^broken/],
+    ['Ping', {}, /^partly.*`mapping: { heartbeat: 'Ping' }`/],
+    ['Ping', { heartbeat: ['Ping'] }, /^broken/],
+    ['Ping', { ignore: ['Ping'] }, /^broken/],
+  ])('is not excused by the answer to a %s under the mapping %j', (type, mapping, row) => {
+    const servers = refuses(new Servers({ mapping }));
+    servers.call('n0', 'n2', type, { term: 1 }, { term: 1 });
+    expect(commits(servers).row('Commit quorum')).toMatch(row);
+  });
+});
+
+it('a commit index that begins at 1 earns a tick only if it is right as an index too', () => {
+  const play = (ahead: number, mapping = {}) => {
+    const servers = new Servers({ mapping }).vote('n0', 'n1', 2, [1, 1]).append('n0', 'n1', 2, [1, 1], ['a'], 1);
+    return servers.append('n0', 'n1', 2, [2, 2], ['b'], 2 + ahead).row('Commit quorum');
+  };
+  expect(play(0)).toMatch(/^holds/);
+  expect(play(1)).toMatch(/^partly.*`mapping: { firstIndex: 1 }`/);
+  expect(play(1, { firstIndex: 1 })).toMatch(/^broken/);
+});
+
+it('an entry without its command is no other entry, unless the witnesses are declared', () => {
+  const play = (mapping = {}) =>
+    new Servers({ mapping })
+      .vote('n0', 'n1', 1)
+      .append('n0', 'n1', 1, [0, 0], ['a'])
+      .append('n0', 'n2', 1, [0, 0], ['']);
+  expect(play().outcome).toBe('valid');
+  expect(play().row('Leader Append-Only')).toContain("`witnesses: [ 'n2' ]`");
+  expect(play({ witnesses: ['n2'] }).outcome).toBe('valid');
+  expect(play({ witnesses: [] }).outcome).toBe('invalid LeaderAppendOnly');
+});
+
+describe('a follower that accepts entries after one that it was never sent', () => {
+  const play = (between: (servers: Servers) => void, commit = 3) => {
+    const servers = new Servers({ ports: [7000] }).vote('n0', 'n1', 1).append('n0', 'n1', 1, [0, 0], ['a']);
+    servers.append('n0', 'n2', 1, [0, 0], ['a']).call('n0', 'n1', 'AppendEntries', {
+      term: 1,
+      prevLogIndex: 1,
+      prevLogTerm: 1,
+      entries: [{ term: 1 }, { term: 1 }],
+    });
+    servers.vote('n2', 'n1', 2, [1, 1]).append('n2', 'n1', 2, [1, 1], ['x', 'y'], 1, commit === 3);
+    between(servers);
+    return servers.append('n2', 'n0', 2, [3, 2], ['z'], commit);
+  };
+  const fetches = (servers: Servers) => servers.call('n0', 'n2', '/state', {});
+
+  it('may have fetched a snapshot, by a message or on a port that Assay does not understand', () => {
+    expect(play(fetches).outcome).toBe('valid');
+    expect(play(fetches).row('Log Matching')).toContain('may have fetched a snapshot with `/state`');
+    expect(play((servers) => servers.write('n0', 'n2', Buffer.from('?'), 9000)).outcome).toBe('valid');
+  });
+
+  it('breaks Log Matching without such traffic, or if the entry was not committed', () => {
+    expect(play(() => {}).outcome).toBe('invalid LogMatching');
+    expect(play(fetches, 1).outcome).toBe('invalid LogMatching');
+  });
+});
+
+it('a follower may refuse what it has acknowledged if Assay has made its disk fail', () => {
+  const play = (hasFailed: boolean) =>
+    new Servers({ mayHaveFailedWrite: () => hasFailed })
+      .vote('n0', 'n1', 1)
+      .append('n0', 'n1', 1, [0, 0], ['a'])
+      .append('n0', 'n1', 1, [1, 1], ['b'], 0, false).outcome;
+  expect([play(true), play(false)]).toEqual(['valid', 'valid RejectAppendEntriesRequest']);
+});
+
+it('nodes that never sync earn no tick for their quorum or their votes', () => {
+  const servers = new Servers({ syncsOf: () => 0 })
+    .vote('n0', 'n1', 1)
+    .append('n0', 'n1', 1, [0, 0], ['a'])
+    .append('n0', 'n1', 1, [1, 1], [], 1);
+  expect([servers.row('Commit quorum'), servers.row('One vote in a term')]).toEqual([
+    'partly: 1 commit; a node acknowledged entries that it had not synced',
+    'partly: 2 votes; a node voted without a sync',
+  ]);
+});
+
+it('a second vote after a lost disk is legal, and earns no tick', () => {
+  const servers = new Servers({ mayHaveForgotten: () => true }).vote('n0', 'n1', 1);
+  servers.start('n1');
+  expect(servers.vote('n2', 'n1', 1).row('One vote in a term')).toMatch(/^partly.*may have lost its disk/);
+});
+
+it('a property that the decoder cannot show earns no tick', () => {
+  const servers = new Servers({ cannotShow: { ElectionSafety: 'terms are made up' } }).vote('n0', 'n1', 1);
+  expect(servers.append('n0', 'n1', 1, [0, 0], []).row('Election Safety')).toBe(
+    'partly: 1 election; terms are made up',
+  );
+});
+
+it("an exception of the checker is Assay's failure, and no unreadable traffic", () => {
+  const cause = new Error('a bug');
+  const servers = new Servers({
+    save: () => {
+      throw cause;
+    },
+  }).vote('n0', 'n1', 1);
+  expect(() => servers.result).toThrow(expect.objectContaining({ cause }));
+});
