@@ -147,7 +147,7 @@ describe.skipIf(LACKS.libraries)('a checkout', () => {
     const file = join(source, 'commitment.go');
     writeFileSync(file, readFileSync(file, 'utf8').replace('matched[(len(matched)-1)/2]', 'matched[len(matched)-1]'));
     const { checks } = await runOver('hashicorp-raft', source);
-    expect(checks.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))).toContain('AdvanceCommitIndex');
+    expect(checks.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))).toContain('CommitQuorum');
   });
 
   it('must be of that library', async () => {
