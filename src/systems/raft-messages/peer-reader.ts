@@ -122,7 +122,13 @@ export class PeerReader {
       const numbers = this.numbersOf(decoded, own, other);
       const isExact = 'raft' in decoded;
       const written: Written = {
-        ...{ kind: 'written', timeUs, link, port, isFormer, group: decoded.group, readings: [] },
+        kind: 'written',
+        timeUs,
+        link,
+        port,
+        isFormer,
+        group: decoded.group,
+        readings: [],
         envelope: isExact ? undefined : envelopeOf(link, decoded, numbers),
         raft: isExact ? numbered(decoded.raft, numbers) : undefined,
         voters: isExact ? decoded.voters : undefined,

@@ -102,7 +102,7 @@ export class RaftGroup {
     if (message.type !== 'AppendEntries' || !message.entries?.length) return message;
     const first = (message.prevLogIndex ?? 0) + 1;
     const entries = message.entries.map((entry, at) => this.translator.witnesses.comparable(to, entry, first + at));
-    return { ...message, entries };
+    return entries.every((entry, at) => entry === message.entries?.[at]) ? message : { ...message, entries };
   }
 
   /** No leader has sent the log of a server's first candidate. So all founders may have begun with it, as a committed log. */
