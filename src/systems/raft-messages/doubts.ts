@@ -18,7 +18,7 @@ export interface Doubt {
   /** Whether the traffic suggests that line, so that `assay doctor` prints it. */
   readonly isAdvised?: boolean;
   /** The rules whose findings may be mere misreadings, and so are dropped. */
-  readonly voids?: readonly string[];
+  readonly voids?: readonly string[] | 'all';
   /** The properties that a safe variant of Raft may break in this way. Their findings are warnings. */
   readonly excuses?: readonly string[];
 }
@@ -47,6 +47,10 @@ const NEEDED_BY: Readonly<Record<string, readonly MessageProperty[]>> = {
   leaderCommit: ['CommitQuorum', 'LeaderCompleteness', 'StateMachineSafety'],
   success: ['CommitQuorum', 'LogMatching'],
 };
+
+export function isVoid(rule: string, doubts: readonly Doubt[]): boolean {
+  return doubts.some(({ voids }) => voids === 'all' || voids?.includes(rule));
+}
 
 /** The doubts that remain under one reading, the most telling first. */
 export function doubtsOf(reading: Reading, settings: DoubtSettings): Doubt[] {
@@ -103,19 +107,19 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
   const add = (applies: unknown, property: MessageProperty, cause: string, more?: Partial<Doubt>): void => {
     if (applies) doubts.push({ properties: [property], cause, ...more });
   };
-  for (const [type, { isOfLeaders, hasContent, rival }] of translator.others.types) {
+  for (const [type, { isOfLeaders, hasContent, hasCommit, rival }] of translator.others.types) {
     const isByType = translator.names.mapping.groups?.some((field) => field.startsWith('type.'));
     const names = isByType ? namesInType(type).slice(-1) : [type];
     const line = isOfLeaders && !hasContent ? { heartbeat: names } : { ignore: names };
     const what = `\`${type}\` was not understood, and may ${hasContent ? 'carry or acknowledge entries' : `be ${isOfLeaders ? "a leader's heartbeat" : 'an acknowledgement'}`}`;
-    const properties: MessageProperty[] = needs('acknowledgements') ? ['CommitQuorum'] : [];
+    const properties: MessageProperty[] = needs('acknowledgements') || hasCommit ? ['CommitQuorum'] : [];
     if (!tally.read.has('RequestVote') && !isOfLeaders) properties.push('VoteOnce');
     doubts.push({ properties, cause: what, line: /snap/i.test(type) ? undefined : line, isAdvised: !hasContent });
     add(
       rival && isOfLeaders,
       'ElectionSafety',
       `\`${type}\` may be a leader's heartbeat, and was also sent by ${rival}`,
-      { line },
+      { line: { heartbeat: names } },
     );
   }
   add(needs('acknowledgements'), 'CommitQuorum', 'a commit rests on an answer whose outcome or index is unknown');
@@ -125,14 +129,14 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
     'CommitQuorum',
     isOutside
       ? 'a commit is legal only if some nodes are no voters; give `voters`'
-      : 'the voters were in doubt during a commit',
+      : `the voters were in doubt during ${count(allowed.get('voters')?.times ?? 0, 'more commit')}`,
   );
   add(needs('founder'), 'CommitQuorum', "the voters of the cluster's founder are unknown");
   add(needs('void-term'), 'CommitQuorum', "a leader's commits could not be judged, because its log was in doubt");
   const commit = Object.assign((all: number) => Math.ceil(all / 2), {
     toString: () => '(voters) => Math.ceil(voters / 2)',
   });
-  add(broken.CommitByHalf, 'CommitQuorum', 'half of the voters commit, which is safe if more than half elect', {
+  add(broken.CommitByHalf, 'CommitQuorum', 'half may commit by design', {
     line: { quorums: { commit } },
     isAdvised: true,
   });
@@ -157,12 +161,14 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
       properties: ['LogMatching', 'LeaderAppendOnly'],
       cause: without,
       line: { witnesses },
+      // Assay sees only afterwards that a command is a placeholder.
+      voids: translator.witnesses.hasPlaceholders ? ['LogMatching', 'LeaderAppendOnly'] : [],
       isAdvised: true,
     });
   const paxos = tally.votesCarryEntries
     ? 'the votes carry entries'
     : allowed.has('own-term') && 'a leader gives old entries its own term';
-  const properties = [...OF_LOGS, 'CommitQuorum'] as const;
+  const properties = tally.votesCarryEntries ? ([...OF_LOGS, 'CommitQuorum'] as const) : OF_LOGS;
   if (paxos) doubts.push({ properties, cause: `${paxos}, as in Paxos`, excuses: properties });
   return doubts;
 }

@@ -1,6 +1,6 @@
 import type { Anomaly } from 'assay/plugin';
 import { MESSAGE_PROPERTIES } from '../../core/contracts/peer-messages.js';
-import type { Doubt } from './doubts.js';
+import { type Doubt, isVoid } from './doubts.js';
 import type { Reading } from './reading.js';
 
 export interface FindingSettings {
@@ -30,23 +30,24 @@ const FORMER_KINDS: Readonly<Record<'servers' | 'nodes', Readonly<Record<string,
   },
 };
 
+const NAMING: readonly string[] = ['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching'];
+
 const isProperty = (rule: string): boolean => (MESSAGE_PROPERTIES as readonly string[]).includes(rule);
 
 export function findingsOf(reading: Reading, doubts: readonly Doubt[], settings: FindingSettings): Findings {
   const { isStrict, storedRule } = settings;
   const { ofServers } = reading.settings;
-  const isVoid = (rule: string): boolean => doubts.some(({ voids }) => voids?.includes(rule));
   const isVariant = (rule: string): boolean => doubts.some(({ excuses }) => excuses?.includes(rule));
   const findings = { violations: [] as Anomaly[], leads: [] as Anomaly[], total: 0, voided: 0 };
   for (const { name, trace, unsynced, campaignsUs } of reading.groups.values()) {
     for (const [rule, times] of Object.entries(trace.evidence().broken))
-      findings[isVoid(rule) ? 'voided' : 'total'] += times;
+      findings[isVoid(rule, doubts) ? 'voided' : 'total'] += times;
     const unsyncedAnswers = [...unsynced.found.values()];
     const { anomalies, marked = [] } = trace.conclude();
     findings.total += unsyncedAnswers.length + marked.length;
     for (const found of [...anomalies, ...unsyncedAnswers]) {
       const { kind } = found;
-      if (isVoid(kind)) continue;
+      if (isVoid(kind, doubts)) continue;
       const anomaly = name === undefined ? found : { ...found, title: `in group ${name}, ${found.title}` };
       const formerKind = FORMER_KINDS[ofServers ? 'servers' : 'nodes'][kind] ?? kind;
       const isStored = formerKind === storedRule && !unsyncedAnswers.includes(found);
@@ -57,8 +58,25 @@ export function findingsOf(reading: Reading, doubts: readonly Doubt[], settings:
       }
       // A hunt continues from a warning's beginning. That of a wrong election is the first request for a vote.
       const fromUs = kind === 'BecomeLeader' ? campaignsUs.get(found.fromUs ?? -1) : undefined;
-      findings.leads.push(fromUs === undefined ? anomaly : { ...anomaly, fromUs });
+      findings.leads.push({
+        ...(formerKind !== kind && { formerKind }),
+        ...anomaly,
+        ...(fromUs !== undefined && { fromUs }),
+      });
     }
   }
-  return findings;
+  return { ...findings, ...ordered(findings, ofServers) };
+}
+
+/**
+ * The first violation names the failure, and stored bugs rely on that order. For servers it is the worst. For Maelstrom
+ * nodes it is the earliest of {@link NAMING}, and the departures that led to it follow as violations.
+ */
+function ordered({ violations, leads }: Findings, ofServers: boolean): Pick<Findings, 'violations' | 'leads'> {
+  const rank = ({ kind }: Anomaly): number =>
+    ofServers ? [...MESSAGE_PROPERTIES, kind].indexOf(kind) : Number(!NAMING.includes(kind));
+  const sorted = violations.toSorted((one, other) => rank(one) - rank(other));
+  if (ofServers || sorted.length === 0) return { violations: sorted, leads };
+  const isCause = ({ kind }: Anomaly): boolean => !isProperty(kind);
+  return { violations: [...sorted, ...leads.filter(isCause)], leads: leads.filter((lead) => !isCause(lead)) };
 }

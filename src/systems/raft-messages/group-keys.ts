@@ -44,16 +44,36 @@ interface Part {
   readonly led: Set<number>;
   /** "n1 n2" if n1 has sent n2 a request. */
   readonly links: Set<string>;
+  /** The index after which its first leader began, and up to which its leaders have sent the log without a gap. */
+  start?: number;
+  end?: number;
+  /** By link: the previous index of a request that has skipped entries of its leader's term. */
+  readonly gaps: Map<string, number>;
 }
 
-export const newPart = (): Part => ({ campaigns: new Set(), terms: new Set(), led: new Set(), links: new Set() });
+export function newPart(): Part {
+  return { campaigns: new Set(), terms: new Set(), led: new Set(), links: new Set(), gaps: new Map() };
+}
 
-/** Adds a request to what a part has shown. */
-export function notePart(part: Part, { from, to }: Written['link'], { type, term }: PartialMessage): void {
+/**
+ * Adds a request to what a part has shown.
+ *
+ * @param start the index up to which every log may have begun with entries. Default: the request shows it.
+ */
+export function notePart(part: Part, { from, to }: Written['link'], message: PartialMessage, start?: number): void {
+  const { term } = message;
+  const link = `${from} ${to}`;
   part.terms.add(term);
-  part.links.add(`${from} ${to}`);
-  if (type === 'RequestVote') part.campaigns.add(`${from} ${term}`);
-  else part.led.add(term);
+  part.links.add(link);
+  if (message.type !== 'AppendEntries') return void part.campaigns.add(`${from} ${term}`);
+  const { prevLogIndex, prevLogTerm, entries = [], entryCount = entries.length } = message;
+  part.led.add(term);
+  if (prevLogIndex === undefined) return;
+  part.start ??= start ?? prevLogIndex;
+  const end = part.end ?? part.start;
+  if (prevLogTerm === term && prevLogIndex > end) return void part.gaps.set(link, prevLogIndex);
+  part.gaps.delete(link);
+  part.end = Math.max(end, prevLogIndex + entryCount);
 }
 
 /**
@@ -66,8 +86,14 @@ export class GroupCandidate {
   isLikely = false;
   private readonly parts = new Map<string, Part>();
   private isInEntries = false;
-  /** For `from` and `to`: the value in each node's requests, until some node has had two. */
-  private readonly ofNode: Record<'from' | 'to', Map<NodeId, string> | undefined> = { from: new Map(), to: new Map() };
+  /** Whether a group has begun with entries of another. It may be split off, if the other goes on beside it. */
+  private hasForeignLog = false;
+  /** For `from` and `to`: the values in each node's requests, the latest last. */
+  private readonly ofNode = { from: new Map<NodeId, string[]>(), to: new Map<NodeId, string[]>() };
+  /** Whether a sender has returned to an earlier value. */
+  private takesTurns = false;
+  /** Whether a group's first leader has campaigned only in another group. It may have been appointed. */
+  private hasAppointed = false;
 
   /** @param all what all messages have shown, up to the first one with this field */
   constructor(
@@ -78,15 +104,19 @@ export class GroupCandidate {
   }
 
   get fits(): boolean {
-    const { from, to } = this.ofNode;
-    const name = this.key.field.split('.').at(-1) as string;
-    const namesSender =
-      from && (isIdOfNode(normalizeName(name)) || [...from].every(([node, value]) => value.includes(node)));
+    const { parts, ofNode, key } = this;
+    if (this.isRefuted || !this.isInEntries || parts.size < 2) return false;
+    if (this.hasForeignLog && !this.takesTurns) return false;
+    const withEntries = [...parts.values()].filter(({ start = 0, end = 0 }) => end > start);
+    if (this.hasAppointed && (withEntries.length < 2 || !withEntries.some(({ campaigns }) => campaigns.size > 0)))
+      return false;
+    const isConstant = (end: 'from' | 'to'): boolean => [...ofNode[end].values()].every(({ length }) => length === 1);
     // If each node is always addressed by one value and a sender uses several, that value is the node's address.
-    const isAddress = to && !from;
-    return (
-      !this.isRefuted && this.isInEntries && this.parts.size > 1 && !isAddress && (name === 'port' || !namesSender)
-    );
+    if (!isConstant('from')) return !isConstant('to');
+    const name = normalizeName(key.field.split('.').at(-1) as string);
+    const namesSender = !/^(id|name|port)$/.test(name) && isIdOfNode(name);
+    const isSender = [...ofNode.from].every(([node, [value]]) => new RegExp(`(^|/)${node}\\b`).test(value as string));
+    return !namesSender && !isSender && [...parts.values()].filter(({ led }) => led.size > 0).length > 1;
   }
 
   observe(written: Written, fields: Fields | undefined, message: PartialMessage): void {
@@ -94,7 +124,11 @@ export class GroupCandidate {
     const value = this.key.of(written, fields);
     const part = getOrAdd(this.parts, value, newPart);
     if (message.type !== 'RequestVote' && message.type !== 'AppendEntries') {
-      this.isRefuted ||= value !== '' && !part.links.has(`${link.to} ${link.from}`);
+      const asked = `${link.to} ${link.from}`;
+      const { success, matchIndex = -1 } = message.type === 'AppendEntriesResponse' ? message : {};
+      if (success === false) part.gaps.delete(asked);
+      const hasOtherEntries = matchIndex >= (part.gaps.get(asked) ?? Number.POSITIVE_INFINITY);
+      this.isRefuted ||= hasOtherEntries || (value !== '' && !part.links.has(asked));
       return;
     }
     const { all } = this;
@@ -103,14 +137,18 @@ export class GroupCandidate {
     const isNewLeader = message.type === 'AppendEntries' && !part.led.has(term);
     const campaign = isNewLeader ? `${link.from} ${term}` : '';
     const wonElsewhere = isNewLeader && !part.campaigns.has(campaign) && all.campaigns.has(campaign);
-    const hasForeignLog = logTerm < term && !part.terms.has(logTerm) && all.led.has(logTerm);
-    this.isRefuted ||= wonElsewhere || hasForeignLog || this.parts.size > MOST_PARTS;
+    this.hasAppointed ||= wonElsewhere;
+    this.isRefuted ||= (wonElsewhere && part.terms.size > 0) || this.parts.size > MOST_PARTS;
+    this.hasForeignLog ||= logTerm < term && !part.terms.has(logTerm) && all.led.has(logTerm);
     this.isLikely ||= isNewLeader && all.led.has(term);
     this.isInEntries ||= message.type === 'AppendEntries' && value !== '';
-    notePart(part, link, message);
+    notePart(part, link, message, all.start);
     for (const end of ['from', 'to'] as const) {
-      const values = this.ofNode[end];
-      if (values && getOrAdd(values, link[end], () => value) !== value) this.ofNode[end] = undefined;
+      const values = getOrAdd(this.ofNode[end], link[end], (): string[] => []);
+      if (values.at(-1) === value) continue;
+      const at = values.indexOf(value);
+      this.takesTurns ||= at >= 0 && end === 'from';
+      values.push(...(at < 0 ? [value] : values.splice(at, 1)));
     }
   }
 }

@@ -9,7 +9,7 @@ import { PreVoteCandidate } from './pre-vote-flags.js';
 import type { Reading } from './reading.js';
 import type { Written } from './traffic.js';
 
-const MOST = { fields: 1000, depth: 3 };
+const MOST = { fields: 1000, depth: 5, guesses: 3 };
 
 /** Another way to read the traffic that fits it. */
 export interface Guess extends Doubt {
@@ -19,11 +19,14 @@ export interface Guess extends Doubt {
   readonly isLikely: boolean;
 }
 
+type Request = readonly [Written, Fields | undefined];
+
 /** Watches the fields that the mapping does not know, for readings other than the plain one. */
 export class Guesses {
   private readonly fields = new Set<string>();
   private groups: GroupCandidate[] = [];
-  private flags: { readonly path: FieldPath; readonly candidate: PreVoteCandidate; isInAnswers: boolean }[] = [];
+  private flags: { readonly path: FieldPath; readonly candidate: PreVoteCandidate<Request>; isInAnswers: boolean }[] =
+    [];
   private readonly all = newPart();
   private readonly leaders = new Set<string>();
 
@@ -41,10 +44,14 @@ export class Guesses {
     const { leaders } = this;
     const mayBeNew = type === 'AppendEntries' && this.flags.length > 0;
     const isNewLeader = mayBeNew && leaders.size < leaders.add(`${written.link.from} ${term}`).size;
+    const testsBeside = (flag: string) =>
+      this.groups.flatMap(({ key }) =>
+        key.field === flag ? [] : (request: Request) => key.of(...request) === key.of(written, fields),
+      );
     for (const flag of fields ? this.flags : []) {
       const value = type.startsWith('RequestVote') ? flag.path.read(fields as Fields) : undefined;
-      if (type === 'RequestVote') flag.candidate.requested(written.link.from, term, textOf(value));
-      else if (isNewLeader) flag.candidate.led(written.link.from, term);
+      if (type === 'RequestVote') flag.candidate.requested(written.link.from, term, textOf(value), [written, fields]);
+      else if (isNewLeader) flag.candidate.led(written.link.from, term, testsBeside(flag.candidate.field));
       else flag.isInAnswers ||= value !== undefined && flag.path.names[0] !== 'type';
     }
     if (type === 'RequestVote') this.flags = this.flags.filter(({ candidate }) => !candidate.isRefuted);
@@ -66,7 +73,8 @@ export class Guesses {
         };
       });
     const flags = this.flags.flatMap(({ candidate: { flag, field }, isInAnswers }): Guess | [] => {
-      if (flag === undefined) return [];
+      if (flag === undefined || groups.some(({ isLikely, reading }) => isLikely && reading.groups?.[0] === field))
+        return [];
       const preVote = [flag.name];
       const line = { RequestVote: { preVote }, ...(isInAnswers && { RequestVoteResponse: { preVote } }) };
       const cause = `the field \`${field}\` may mark a pre-vote`;
@@ -81,7 +89,10 @@ export class Guesses {
         const reading = { commitIsLength: true };
         return { properties: ['CommitQuorum'], cause, line, reading, isLikely: false, isAdvised: pastTheEnd !== 0 };
       });
-    return [...groups, ...flags, ...commits];
+    // Each guess costs a reading.
+    const likeliest = (all: Guess[]) =>
+      all.sort((one, other) => Number(other.isLikely) - Number(one.isLikely)).slice(0, MOST.guesses);
+    return [...likeliest(groups), ...likeliest(flags), ...commits];
   }
 
   private discover({ envelope, port }: Written, kind: 'RequestVote' | 'AppendEntries'): void {
@@ -112,7 +123,7 @@ export class Guesses {
     if (fields.size < fields.add(field).size && groups === undefined)
       this.groups.push(new GroupCandidate(new GroupKey(field, plain.names), all));
     if (!mayBeFlag || RequestVote?.preVote || fields.size === fields.add(`${field}?`).size) return;
-    const candidate = new PreVoteCandidate(field, all.led.size > 0 && all.campaigns.size > 0);
+    const candidate = new PreVoteCandidate<Request>(field, all.led.size > 0 && all.campaigns.size > 0);
     this.flags.push({ path: new FieldPath(field), candidate, isInAnswers: false });
   }
 }

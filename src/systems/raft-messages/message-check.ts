@@ -31,7 +31,7 @@ export class MessageCheck {
   private failure: { readonly error: unknown } | undefined;
 
   constructor(private readonly settings: CheckSettings) {
-    quorumTable(settings.mapping.quorums, settings.nodes.length);
+    quorumTable(settings.mapping.quorums, settings.nodes.length, settings.voters);
     this.plain = new Reading(this.made++, settings);
     this.guesses = new Guesses(this.plain);
   }
@@ -62,7 +62,7 @@ export class MessageCheck {
       reading = this.read(chosen, true) ?? reading;
     const ofGuesses = fitting.map((guess): Doubt => {
       if (untried.includes(guess) && this.weightOf(reading) > 0)
-        return { ...guess, voids: guess.properties, isAdvised: true };
+        return { ...guess, voids: guess.reading.groups ? 'all' : guess.properties, isAdvised: true };
       const isUsed =
         chosen.includes(guess) || (guess.isLikely && !chosen.some((each) => each.line?.groups && guess.line?.groups));
       const isAdvised = isUsed || guess.isAdvised === true;

@@ -8,7 +8,7 @@ import { MESSAGE_KINDS } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import type { UnmappedFields } from './unmapped-fields.js';
 
-const MOST = { types: 50, terms: 1000, text: 64 };
+const MOST = { types: 50, terms: 1000, text: 64, members: 9 };
 
 /** What is known of a type of message that is none of Raft's four kinds, but has a term. */
 export interface OtherType {
@@ -16,6 +16,8 @@ export interface OtherType {
   isOfLeaders: boolean;
   /** Whether it may hold entries or a snapshot, or, if a follower sends it, an index. */
   hasContent: boolean;
+  /** Whether a leader has sent it with what may be its commit index. */
+  hasCommit?: boolean;
   /** Set if two nodes have sent it in one term: "n2 in term 3". */
   rival?: string;
 }
@@ -100,25 +102,31 @@ export class OtherMessages {
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasData = /snap/i.test(type) || this.unmapped.hasAny(fields, 'RequestVote', holdsData);
     const isNamed = isDeclared || asked?.isHeartbeat === true || (!hasData && /heart_?beat/i.test(type));
-    const isHeartbeat = isLeader && (isNamed || (!hasData && commit !== undefined));
+    const isHeartbeat = isLeader && isNamed;
     const hasIndex = !isLeader && this.unmapped.hasAny(fields, 'AppendEntriesResponse', (n) => indexes.mayExceed(0, n));
     if (!isDeclared && hasOwnName && this.types.size < MOST.types) {
       const other = getOrAdd(this.types, type, () => ({ isOfLeaders: true, hasContent: false }));
       if (!asked) other.hasContent ||= hasData || (hasIndex && !known.candidates.has(writer));
+      if (isLeader && !isNamed && commit !== undefined)
+        other[indexes.mayExceed(-2, commit) ? 'hasCommit' : 'hasContent'] = true;
       if (!asked) other.isOfLeaders &&= !isAnswer && known.candidates.has(writer);
-      if (!asked && !hasData && other.isOfLeaders && (known.leader ?? known.sender ?? writer) !== writer)
+      if (!asked && !/snap/i.test(type) && other.isOfLeaders && (known.leader ?? known.sender ?? writer) !== writer)
         other.rival ??= `${writer} in term ${term}`;
       if (!asked && other.isOfLeaders) known.sender ??= writer;
     }
-    if (!isAnswer) this.asks(envelope, { type, isHeartbeat: isHeartbeat || isNamed });
+    if (!isAnswer) this.asks(envelope, { type, isHeartbeat: isNamed });
     if (isHeartbeat) {
       known.leader ??= writer;
       return { type: 'AppendEntries', term, entries: [], leaderCommit: indexes.leaderCommit(commit, { term }) };
     }
     const match =
       isNamed && known.leader === dest ? this.number(fields, 'AppendEntriesResponse', 'matchIndex') : undefined;
-    if (match)
-      return { type: 'AppendEntriesResponse', term, success: true, matchIndex: indexes.matchIndex(match, undefined) };
+    const outcome =
+      names.get(names.withoutEnvelope(fields), 'AppendEntriesResponse', 'success') ?? (isDeclared || undefined);
+    if (match && (outcome ?? true)) {
+      const matchIndex = indexes.matchIndex(match, undefined);
+      return { type: 'AppendEntriesResponse', term, ...(outcome === true && { success: true }), matchIndex };
+    }
     if (isNamed && (isDeclared || !hasIndex)) return undefined;
     this.unexplained = type;
     // A snapshot without further entries explains an acknowledgement only up to its own end.
@@ -153,6 +161,9 @@ function isAmong(list: readonly string[] | undefined, type: unknown): boolean {
 
 function holdsData(value: unknown): boolean {
   if (typeof value === 'string') return value.length > MOST.text;
-  if (Array.isArray(value) || ArrayBuffer.isView(value)) return (value as unknown[]).length > 0;
+  if (ArrayBuffer.isView(value)) return value.byteLength > 0;
+  // A list of members has only their names or numbers.
+  const isMember = (item: unknown) => typeof item === 'number' || (typeof item === 'string' && /\bn\d/.test(item));
+  if (Array.isArray(value)) return value.length > MOST.members || !value.every(isMember);
   return isObject(value) && Object.values(value).some(holdsData);
 }

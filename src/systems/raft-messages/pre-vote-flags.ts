@@ -3,14 +3,14 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 
 /** A field with more values is no flag. */
 const MOST_VALUES = 4;
-const MOST_CAMPAIGNS = 500;
+const [MOST_CAMPAIGNS, MOST_REQUESTS] = [100, 200];
 
 /** Finds out whether a value of a field in vote requests marks a pre-vote. No node wins an election with pre-votes alone. */
-export class PreVoteCandidate {
+export class PreVoteCandidate<Request> {
   /** By value: how often a node has led right after it, whether one has led with no other, and whether another has followed it. */
   private readonly values = new Map<string, { wins: number; hasWonAlone: boolean; isFollowed: boolean }>();
-  /** By "NODE TERM": the values of its requests, the latest last. */
-  private readonly campaigns = new Map<string, string[]>();
+  /** By "NODE TERM": its last requests with their values, the latest last. */
+  private readonly campaigns = new Map<string, { readonly value: string; readonly request: Request }[]>();
   private readonly last = new Map<NodeId, { readonly term: number; readonly value: string }>();
 
   /** @param hasLed whether a leader was elected before the first request with this field */
@@ -37,7 +37,7 @@ export class PreVoteCandidate {
     return { name: isPlain ? this.field : `${this.field}=${value || 'false'}`, isLikely: isFollowed && wins > 0 };
   }
 
-  requested(node: NodeId, term: number, value: string): void {
+  requested(node: NodeId, term: number, value: string, request: Request): void {
     const { campaigns, values } = this;
     getOrAdd(values, value, () => ({ wins: 0, hasWonAlone: false, isFollowed: false }));
     const last = this.last.get(node);
@@ -46,16 +46,25 @@ export class PreVoteCandidate {
     if (earlier) earlier.isFollowed = true;
     this.last.set(node, { term, value });
     const key = `${node} ${term}`;
-    campaigns.set(key, [...(campaigns.get(key) ?? []).filter((each) => each !== value), value]);
+    campaigns.set(key, [...(campaigns.get(key) ?? []), { value, request }].slice(-MOST_REQUESTS));
     if (campaigns.size > MOST_CAMPAIGNS) campaigns.delete(campaigns.keys().next().value as string);
   }
 
-  /** Called for a leader's first message in its term. */
-  led(node: NodeId, term: number): void {
-    const values = this.campaigns.get(`${node} ${term}`) ?? [];
+  /**
+   * Called for a leader's first message in its term. It may campaign in other groups meanwhile.
+   *
+   * @param tests for each field that may name groups: whether a request is of the leader's
+   */
+  led(node: NodeId, term: number, tests: readonly ((request: Request) => boolean)[]): void {
+    let requests = this.campaigns.get(`${node} ${term}`) ?? [];
+    for (const isOfItsGroup of tests) {
+      const own = requests.filter(({ request }) => isOfItsGroup(request));
+      if (own.length > 0) requests = own;
+    }
+    const values = requests.map(({ value }) => value);
     const winner = this.values.get(values.at(-1) as string);
     if (!winner) return;
     winner.wins++;
-    winner.hasWonAlone ||= values.length === 1;
+    winner.hasWonAlone ||= new Set(values).size === 1;
   }
 }

@@ -47,7 +47,10 @@ export class RaftGroup {
     private readonly shared: { readonly starts: ReadonlyMap<NodeId, Micros>; readonly unexplained: UnexplainedTraffic },
   ) {
     const { nodes, mapping, ofServers, loadUs } = settings;
-    this.trace = new MessageTrace({ ...settings, quorums: quorumTable(mapping.quorums, nodes.length) }, file);
+    this.trace = new MessageTrace(
+      { ...settings, quorums: quorumTable(mapping.quorums, nodes.length, settings.voters) },
+      file,
+    );
     this.translator = new Translator(nodes, mapping, ofServers);
     this.voters = new Voters(nodes, settings.voters);
     if (name !== undefined) this.voters.mayBeFewer = 'one of several';
@@ -79,7 +82,9 @@ export class RaftGroup {
     const { translator, tally } = this;
     if (this.trace.isFull) return void tally.late++;
     const message = envelope ? translator.sent(envelope, fields) : raft && this.comparable(link, raft);
-    if (translator.others.unexplained) this.shared.unexplained.note(link, translator.others.unexplained);
+    const { unexplained } = translator.others;
+    const asked = envelope?.body.type === undefined ? written.request?.envelope?.body.type : undefined;
+    if (unexplained) this.shared.unexplained.note(link, String(asked ?? unexplained));
     translator.others.unexplained = undefined;
     tally.count(envelope?.body.type ?? message?.type, message);
     if (message === undefined || (message.type === 'Other' && !this.hasBegun)) return undefined;

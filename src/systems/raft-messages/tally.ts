@@ -5,6 +5,9 @@ import type { MessageKind } from './mapping.js';
 /** The most non-Raft message types that the report names. */
 const MOST_TYPES = 8;
 
+const isEntry = (item: unknown): boolean =>
+  Array.isArray(item) || Object.keys(Object(item)).some((name) => /term|ballot|view|round|slot/i.test(name));
+
 const nameOf = (type: unknown) => (typeof type === 'string' ? type.slice(0, 40) : 'no type');
 
 /** Counts how the messages between nodes were classified. */
@@ -49,7 +52,7 @@ export class MessageCounts {
     if (message.type === 'AppendEntriesResponse' && message.success !== false) this.agreed.add(message.type);
     if (message.type !== 'RequestVoteResponse') return;
     if (message.granted) this.agreed.add(message.type);
-    this.votesCarryEntries ||= Object.values(body).some((each) => Array.isArray(each) && typeof each[0] === 'object');
+    this.votesCarryEntries ||= Object.values(body).some((each) => Array.isArray(each) && each.some(isEntry));
   }
 
   cannotRead(envelope: TrackedMessage, why: string): void {

@@ -112,6 +112,9 @@ const stem = (candidate: string): string | undefined => candidate.split('=')[0];
 function candidateFor(field: string, name: string, value: unknown): string | undefined {
   if (field === 'entries') return Array.isArray(value) ? name : undefined;
   if (field !== 'granted' && field !== 'success') return typeof value === 'number' ? name : undefined;
-  if (value === true || value === 1) return name;
-  return value === false || (typeof value === 'string' && /^\w{1,20}$/.test(value)) ? `${name}=${value}` : undefined;
+  if (value === true) return name;
+  // A text with a number is rather the name of a node.
+  return value === false || (typeof value === 'string' && /^[a-z_]{1,20}$/i.test(value))
+    ? `${name}=${value}`
+    : undefined;
 }

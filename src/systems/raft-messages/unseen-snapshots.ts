@@ -49,7 +49,8 @@ export class UnseenSnapshots {
       if (at <= (last?.clock ?? 0)) continue;
       const idle = this.idle.get(type) ?? 0;
       this.idle.set(type, idle + (hasGap ? -1 : 1));
-      if (idle >= ROUTINE) continue;
+      // The traffic on a port that is not read has no types.
+      if (idle >= ROUTINE && !type.startsWith('port ')) continue;
       mayPrecede = true;
       if (hasGap && this.types.size < MOST_TYPES) this.types.add(type);
     }

@@ -1,8 +1,8 @@
 import type { Anomaly, CheckResult, JudgedProperty, MarkedFinding } from 'assay/plugin';
 import { count, enumerated, grouped, markedIn, RAFT_MESSAGES } from 'assay/plugin';
-import { MESSAGE_PROPERTIES, type MessageProperty } from '../../core/contracts/peer-messages.js';
+import type { MessageProperty } from '../../core/contracts/peer-messages.js';
 import { OF_RAFT, OF_RAFT_MESSAGES } from '../../core/contracts/raft-properties.js';
-import type { Doubt, DoubtSettings } from './doubts.js';
+import { type Doubt, type DoubtSettings, isVoid } from './doubts.js';
 import { type FindingSettings, findingsOf } from './findings.js';
 import { adapterFieldsOf, MESSAGE_KINDS, type NameMapping, sourceOf } from './mapping.js';
 import type { RaftGroup } from './raft-group.js';
@@ -22,7 +22,7 @@ interface Evidence extends VerdictSettings {
   readonly explained: number;
 }
 
-const NEEDS_CHANGE = 'the leader never changed; try --nemesis kill:target=leader';
+const NEEDS_CHANGE = 'no leader followed a commit; try --nemesis kill:target=leader';
 
 /** For each property, in the order of its row: the unit of its evidence, and why a run may have none. */
 const EVIDENCE: Readonly<Record<MessageProperty, readonly [unit: string, ifNone: string]>> = {
@@ -30,7 +30,7 @@ const EVIDENCE: Readonly<Record<MessageProperty, readonly [unit: string, ifNone:
   LeaderAppendOnly: ['request', 'no entry was committed'],
   LogMatching: ['comparison', 'no entry was sent twice'],
   LeaderCompleteness: ['comparison', NEEDS_CHANGE],
-  StateMachineSafety: ['comparison', NEEDS_CHANGE],
+  StateMachineSafety: ['comparison', 'no two leaders have committed; try --nemesis kill:target=leader'],
   CommitQuorum: ['commit', 'no commit was announced while the voters were known'],
   VoteOnce: ['vote', 'no node voted'],
 };
@@ -49,7 +49,9 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   // A hunt can follow a departure with faults only once the load has begun.
   const isEarly = ({ fromUs = 0 }: Anomaly): number => Number(fromUs < (reading.settings.loadUs?.() ?? 0));
   const leads = firstOfEachKind(departures.toSorted((one, other) => isEarly(one) - isEarly(other)));
-  const excused = groups.flatMap(({ trace }) => trace.conclude().marked ?? []);
+  const excused = groups
+    .flatMap(({ trace }) => trace.conclude().marked ?? [])
+    .filter(({ kind }) => !isVoid(kind, doubts));
   const marked = [...leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' })), ...excused];
   const unread = evidence.unread ?? whyUnread(all, groups, evidence);
   const properties = (Object.keys(EVIDENCE) as MessageProperty[]).map((name) => judged(name, groups, evidence, unread));
@@ -72,11 +74,9 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   const say = (...sentences: string[]): string => [...sentences, ...remarksOf(all, violations, leads)].join(' ');
 
   if (violations.length > 0) {
-    const rank = ({ kind }: Anomaly) => [...MESSAGE_PROPERTIES, kind].indexOf(kind);
-    const anomalies = violations.toSorted((one, other) => rank(one) - rank(other));
-    const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
-    const summary = say(`The messages show a violation of Raft (${rules}): ${anomalies[0]?.title}.`);
-    return { ...base, verdict: 'invalid', summary, anomalies };
+    const rules = [...new Set(violations.map(({ kind }) => kind))].join(', ');
+    const summary = say(`The messages show a violation of Raft (${rules}): ${violations[0]?.title}.`);
+    return { ...base, verdict: 'invalid', summary, anomalies: violations };
   }
   const half = doubts.find(({ line }) => line?.quorums);
   const warnings = [
@@ -120,8 +120,10 @@ function judged(
 ): JudgedProperty {
   const [unit, ifNone] = EVIDENCE[name];
   const doubts = evidence.doubts.filter(({ properties }) => properties.includes(name));
-  const isVoid = unread !== undefined || doubts.some(({ voids }) => voids?.includes(name));
-  const times = isVoid ? 0 : groups.reduce((sum, { trace }) => sum + (trace.evidence().checked[name] ?? 0), 0);
+  const times =
+    unread !== undefined || isVoid(name, doubts)
+      ? 0
+      : groups.reduce((sum, { trace }) => sum + (trace.evidence().checked[name] ?? 0), 0);
   // The doubts that a line settles come first, and explain those without one.
   const withLine = doubts.filter(({ line }) => line);
   const causes = (withLine.length > 0 ? withLine : doubts)
@@ -190,7 +192,11 @@ function countsOf(
 
 function remarksOf(groups: readonly RaftGroup[], violations: readonly Anomaly[], leads: readonly Anomaly[]): string[] {
   const hasFindings = violations.length + leads.length > 0;
-  const remarks = groups.flatMap(({ tally, translator: { indexes, names }, trace: { file } }) => [
+  const remarks = groups.flatMap(({ tally, voters, translator: { indexes, names }, trace: { file, nodes } }) => [
+    names.ofServers &&
+      violations.some(({ kind }) => kind === 'CommitQuorum') &&
+      voters.electors.size < nodes.length &&
+      'Some nodes were never asked for a vote. If they are learners, give `voters` in `peerMessages`.',
     !names.ofServers &&
       !file.header.network?.durable &&
       violations.some(({ fromUs = 0 }) => fromUs >= (tally.firstRestartUs ?? Number.POSITIVE_INFINITY)) &&

@@ -117,15 +117,17 @@ function after(
 }
 
 /**
- * The declared quorums for each number of voters up to `nodes`.
+ * The declared quorums for each number of voters up to `all`.
  *
  * @throws AssayError `bad-option` if an election and a commit need not share a node
  */
 export function quorumTable(
   given: NameMapping['quorums'],
-  nodes: number,
+  all: number,
+  declaredVoters = all,
 ): NonNullable<TraceHeader['network']>['quorums'] {
   if (given === undefined) return undefined;
+  const nodes = Math.min(all, declaredVoters);
   const declared = given === 'majority' ? {} : given;
   const sizesOf = (voters: number): [election: number, commit: number] => {
     // A number holds for the whole cluster. With fewer voters, the server may well use less.
@@ -135,15 +137,16 @@ export function quorumTable(
     const rest = (other = voters): number => Math.max(majority(voters), voters - other + 1);
     return [election ?? rest(commit), commit ?? rest(election)];
   };
-  const all = Array.from({ length: nodes }, (_, at) => sizesOf(at + 1));
   const [election, commit] = sizesOf(nodes);
   const isSize = (size: number): boolean => Number.isInteger(size) && size >= 1 && size <= nodes;
-  if (election + commit <= nodes || !all.flat().every(isSize)) {
+  if (election + commit <= nodes || !isSize(election) || !isSize(commit)) {
     throw new AssayError(
       'bad-option',
       `\`quorums\` lets ${election} of ${nodes} nodes elect and ${commit} commit, but each must be a whole number of nodes, and both together must exceed ${nodes}`,
       'For clusters of several sizes, give functions, such as `commit: (voters) => Math.ceil(voters / 2)`.',
     );
   }
-  return { election: all.map(([size]) => size), commit: all.map(([, size]) => size) };
+  const sizes = (kind: 0 | 1): number[] =>
+    Array.from({ length: all }, (_, at) => Math.max(1, Math.min(at + 1, Math.ceil(sizesOf(at + 1)[kind]) || 1)));
+  return { election: sizes(0), commit: sizes(1) };
 }

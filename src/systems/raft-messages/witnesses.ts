@@ -14,8 +14,12 @@ export class Witnesses {
   readonly suspected = new Set<NodeId>();
   /** By node: the entries with a command that it has got, less those without. */
   private readonly surplus = new Map<NodeId, number>();
-  /** By index: the entry's term, whether it has a command, and who has got it without. */
-  private readonly recent = new Map<number, { term: number | undefined; hasCommand: boolean; lacking: NodeId[] }>();
+  /** Whether some of them get a placeholder in its place: one and the same command for different entries. */
+  hasPlaceholders = false;
+  /** By index: the entry's term, and the digest that each node has got. */
+  private readonly recent = new Map<number, { readonly term: number | undefined; readonly got: Map<NodeId, number> }>();
+  /** By node: the last entry for which it has got another command than some other node. */
+  private readonly differed = new Map<NodeId, { readonly index: number; readonly digest: number }>();
 
   constructor(private readonly declared: readonly NodeId[] | undefined) {}
 
@@ -24,22 +28,31 @@ export class Witnesses {
     const { term, digest } = entry;
     if (this.declared) return this.declared.includes(node) ? { term } : entry;
     const isEmpty = EMPTY_DIGESTS.includes(digest);
-    const surplus = (this.surplus.get(node) ?? 0) + (isEmpty ? -1 : 1);
+    const isRepeated = isEmpty || digest === this.differed.get(node)?.digest;
+    const surplus = (this.surplus.get(node) ?? 0) + (isRepeated ? -1 : 1);
     // A node that has once been sent many commands is no witness.
     const mayBeWitness = surplus <= MOST_COMMANDS;
     this.surplus.set(node, mayBeWitness ? surplus : Number.POSITIVE_INFINITY);
     if (!mayBeWitness) this.suspected.delete(node);
-    if (isEmpty && !mayBeWitness) return entry;
-    this.note(node, term, index, isEmpty);
-    return isEmpty ? { term } : entry;
+    this.note(node, term, index, isEmpty ? 0 : (digest as number));
+    return mayBeWitness && (isEmpty || (isRepeated && this.suspected.has(node))) ? { term } : entry;
   }
 
-  private note(node: NodeId, term: number | undefined, index: number, isEmpty: boolean): void {
+  private note(node: NodeId, term: number | undefined, index: number, digest: number): void {
     if (this.recent.size > MOST_ENTRIES) this.recent.clear();
     if (this.recent.get(index)?.term !== term) this.recent.delete(index);
-    const known = getOrAdd(this.recent, index, () => ({ term, hasCommand: false, lacking: [] }));
-    known.hasCommand ||= !isEmpty;
-    if (isEmpty && !known.lacking.includes(node)) known.lacking.push(node);
-    if (known.hasCommand) for (const each of known.lacking) this.suspected.add(each);
+    const { got } = getOrAdd(this.recent, index, () => ({ term, got: new Map<NodeId, number>() }));
+    got.set(node, digest);
+    let differs = false;
+    for (const [other, each] of got) differs ||= other !== node && each !== digest;
+    for (const [each, own] of differs ? got : []) {
+      const last = this.differed.get(each);
+      // The others may get the same command twice in a row too, but they soon get many different ones.
+      const isPlaceholder = own !== 0 && last?.digest === own && last.index !== index && ![...got.values()].includes(0);
+      this.differed.set(each, { index, digest: own });
+      if (!Number.isFinite(this.surplus.get(each)) || !(own === 0 || isPlaceholder)) continue;
+      this.suspected.add(each);
+      this.hasPlaceholders ||= isPlaceholder;
+    }
   }
 }

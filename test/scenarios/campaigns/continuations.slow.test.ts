@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
 import { CONTINUATIONS } from '../../../src/campaign/planner/follow-ups/continuations.js';
 import { coverageObserver } from '../../../src/campaign/runs/observers/coverage.js';
 import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
@@ -15,10 +18,17 @@ import { PYTHON_RAFT } from '../../support/python-raft.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('.');
-const systemOptions = { bin: PYTHON_RAFT, args: '--election-ms 300 --bug majority-of-three' };
-const GIVEN_OPTIONS = { system: 'maelstrom', backend: 'sim', systemOptions, nodes: 5, seed: 1 };
 
-/** A run without faults. A leader that commits with two of five nodes then breaks a rule, but loses no data. */
+// A copy of the node that commits with two copies of an entry.
+const folder = mkdtempSync(join(tmpdir(), 'assay-two-commit-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+cpSync(dirname(PYTHON_RAFT), folder, { recursive: true });
+const bin = join(folder, 'raft.py');
+writeFileSync(bin, readFileSync(bin, 'utf8').replace('[-self.majority()]', '[-2]'));
+const systemOptions = { bin, args: '--election-ms 300' };
+const GIVEN_OPTIONS = { system: 'maelstrom', backend: 'sim', systemOptions, nodes: 4, seed: 1 };
+
+/** A run without faults. A leader that commits with two of four nodes then gets a warning, but loses no data. */
 const CALM = runOptions({
   ...GIVEN_OPTIONS,
   workload: 'lin-kv',

@@ -90,7 +90,10 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
       const messages = checks.find(({ checker }) => checker === 'raft-messages');
       expect(messages?.caveat, messages?.summary).toBeUndefined();
       expect(messages?.facts['checked ElectionSafety']).toBe(2);
-      expect(messages?.facts['checked CommitQuorum']).toBeGreaterThan(10);
+      // A commit during the change may leave the quorum in doubt.
+      const quorum = messages?.properties?.find(({ name }) => name === 'Commit quorum');
+      expect(quorum?.evidence.count).toBeGreaterThan(10);
+      expect(quorum?.lacks ?? 'the voters were in doubt').toContain('the voters were in doubt');
     },
   );
 

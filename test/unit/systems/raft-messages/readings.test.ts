@@ -268,3 +268,75 @@ it("an exception of the checker is Assay's failure, and no unreadable traffic", 
   }).vote('n0', 'n1', 1);
   expect(() => servers.result).toThrow(expect.objectContaining({ cause }));
 });
+
+describe('under a founder, who has had no election', () => {
+  const play = (last: string) => {
+    const servers = new Servers();
+    for (let index = 0; index < 4; index++) {
+      servers.extra = { lastApplied: index };
+      servers.append('n0', 'n1', 1, [index, index && 1], [`c${index}`], index);
+    }
+    servers.extra = { lastApplied: 9 };
+    return servers.append('n0', 'n2', 1, [3, 1], [last], 0, false);
+  };
+
+  it('a field that changes makes no groups, and hides no overwritten entry', () => {
+    expect(play('c3').row('Election Safety')).toMatch(/^holds/);
+    expect(play('other').outcome).toBe('invalid LeaderAppendOnly');
+  });
+});
+
+it.each<[string, (servers: Servers) => void]>([
+  ['was appointed', (servers) => servers.append('n0', 'n2', 1, [0, 0], ['x'])],
+  [
+    'was split off, with the log of the first',
+    (servers) => servers.vote('n0', 'n2', 2, [1, 1]).append('n0', 'n2', 2, [1, 1], ['x']),
+  ],
+])('a second group is no violation if its leader %s', (_, begin) => {
+  const servers = new Servers();
+  const inGroup = (range: number) => Object.assign(servers, { extra: { range } });
+  inGroup(1).vote('n0', 'n2', 1).append('n0', 'n2', 1, [0, 0], ['a']);
+  begin(inGroup(2));
+  inGroup(1).append('n0', 'n2', 1, [1, 1], []).vote('n1', 'n2', 2, [1, 1]).append('n1', 'n2', 2, [1, 1], ['b']);
+  expect(servers.outcome).toBe('valid');
+});
+
+it("a leader's unknown message announces no commit, but costs the tick if it could", () => {
+  const play = (commit: number) => {
+    const servers = new Servers().vote('n0', 'n1', 1).append('n0', 'n1', 1, [0, 0], ['a']);
+    servers.append('n0', 'n2', 1, [1, 1], ['b'], 1, false).call('n0', 'n1', 'Resolve', { term: 1, commit });
+    return servers.row('Commit quorum');
+  };
+  expect([play(1_700_000_000), play(2)]).toEqual([
+    expect.stringMatching(/^holds/),
+    expect.stringMatching(/^partly.*Resolve/),
+  ]);
+});
+
+it('a refused heartbeat acknowledges nothing, whatever index it has', () => {
+  const play = (success: boolean) => {
+    const servers = new Servers().vote('n0', 'n1', 1).append('n0', 'n1', 1, [0, 0], ['a']);
+    servers.call('n0', 'n1', 'AppendEntries', { term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: [{ term: 1 }] });
+    servers.call('n0', 'n1', 'Heartbeat', { term: 1, members: ['n0', 'n1'] }, { term: 1, success, matchIndex: 2 });
+    return servers.append('n0', 'n2', 1, [0, 0], [], 2).row('Commit quorum');
+  };
+  expect([play(true), play(false)]).toEqual(['holds: 1 commit', 'broken: broken: CommitQuorum']);
+});
+
+it('a witness may get a placeholder for each command', () => {
+  const servers = new Servers().vote('n0', 'n1', 1);
+  for (const index of [0, 1, 2]) {
+    servers
+      .append('n0', 'n1', 1, [index, index && 1], [`c${index}`])
+      .append('n0', 'n2', 1, [index, index && 1], ['metadata']);
+  }
+  expect([servers.outcome, servers.row('Log Matching')]).toEqual(['valid', expect.stringContaining("[ 'n2' ]")]);
+});
+
+it('a leader may give an inherited entry its own term, but not replace it by an empty one', () => {
+  const play = (command: string) => {
+    const servers = new Servers().vote('n0', 'n1', 1).append('n0', 'n1', 1, [0, 0], ['a']);
+    return servers.vote('n1', 'n2', 2, [1, 1]).append('n1', 'n2', 2, [0, 0], [command]).outcome;
+  };
+  expect([play('a'), play('')]).toEqual(['valid LeaderAppendOnly', 'invalid LeaderAppendOnly']);
+});

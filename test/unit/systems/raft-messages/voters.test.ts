@@ -58,8 +58,13 @@ const demotion: Fault = { kind: 'remove-member', nodes: ['n2'], wipe: false, sta
 const removal: Fault = { kind: 'remove-member', nodes: ['n3', 'n4'], wipe: false };
 
 describe('a commit that rests on a learner that Assay has made', () => {
+  it('is only a warning if the leader is known to commit with half of the voters', () => {
+    const { result } = new Changing(THREE, { mapping: {} }).inject(demotion).settle().commit('n2');
+    expect([result.verdict, result.marked?.[0]?.kind]).toEqual(['valid', 'CommitByHalf']);
+  });
+
   it('is a violation, and its story says who had no vote', () => {
-    const [anomaly] = new Changing(THREE).inject(demotion).settle('n1').commit('n2').result.anomalies;
+    const [anomaly] = new Changing(THREE, { mapping: {} }).inject(demotion).settle('n1').commit('n2').result.anomalies;
     expect(anomaly).toMatchObject({ kind: 'CommitQuorum', title: expect.stringContaining('at most 1 of 2 voters') });
     expect(anomaly?.story).toContain('At that time, n2 had no vote.');
   });

@@ -127,7 +127,10 @@ function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): F
   const least = Math.min(context.quorums.commit, leastCommitQuorum(observations.network, support.voters));
   const isOnMinority = isOwn || (terms.from === terms.to && mayHave.length < least);
   const rule = namesQuorum && isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex;
-  if (support.is === 'half') context.quorums.commit = Math.min(context.quorums.commit, support.copies);
+  if (support.is === 'half') {
+    context.quorums.commit = Math.min(context.quorums.commit, support.copies);
+    context.commitsByHalf = true;
+  }
   const { voters = [], unsure = [] } = node.possibleVoters?.[0] ?? {};
   const others = voters.length > 0 ? [node.id, ...holders].filter((id) => ![...voters, ...unsure].includes(id)) : [];
   const nodes = support.voters === context.nodes.size ? 'nodes' : 'voters';

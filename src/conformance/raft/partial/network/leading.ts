@@ -74,7 +74,7 @@ function renewsTerm(
   if (elected === undefined || !(first <= elected.last.index)) return false;
   return entries.slice(0, elected.last.index - first + 1).some(({ term: own, digest }, at) => {
     const had = (earlier: LeaderLog) => context.cluster.entryAt(first + at, earlier.term).digest?.value === digest;
-    return own === term && (digest === undefined || context.logs.before(term).some(had));
+    return own === term && digest !== undefined && context.logs.before(term).some(had);
   });
 }
 

@@ -39,7 +39,10 @@ export function supportOf(context: NetworkContext, leader: LeaderLog, index: num
   const counts = all.map((each) => count(each, mayHave, true));
   if (counts.some(isQuorum)) return { is: 'voters' };
   const half = counts.findIndex(({ copies, voters }) => copies >= leastCommitQuorum(network, voters));
-  return { is: half < 0 ? 'lacking' : 'half', ...(counts[Math.max(0, half)] as Count) };
+  const best = counts[Math.max(0, half)] as Count;
+  // If a node without a vote completes the majority, the leader has counted it, unless it is known to do with half.
+  const hasLearner = [...context.nodes.keys()].filter(mayHave).length > best.copies;
+  return { is: half < 0 || (hasLearner && !context.commitsByHalf) ? 'lacking' : 'half', ...best };
 }
 
 /** @param isLenient whether just those unsure nodes vote that have the entry. Otherwise just the other ones do. */

@@ -16,6 +16,8 @@ export interface NetworkContext extends PartialContext {
   readonly isDurable: boolean;
   /** The smallest quorums of any set of voters so far. The network cannot tell which configuration a node uses. */
   readonly quorums: { election: number; commit: number };
+  /** Whether exactly half of the voters have committed an entry that no other node had acknowledged. */
+  commitsByHalf?: boolean;
   /** For a leader whose `possibleVoters` the trace does not give: all nodes, or as few as the trace has had. */
   defaultVoters: readonly PossibleVoters[];
   /** Entries up to this index are known to be committed, because a node started with a snapshot that covers them. */

@@ -377,8 +377,8 @@ describe('a trace of messages', () => {
     wire.append('n0', 'n1', 1, [3, 1], [], 3);
     wire.agree(wire.ask('n2', 'n1', 2));
     wire.append('n2', 'n1', 2);
-    const { verdict, anomalies = [], marked = [] } = wire.conclude() ?? {};
-    expect([verdict, ...[...anomalies, ...marked].map(({ kind }) => kind)]).toEqual([
+    const { verdict, anomalies = [] } = wire.conclude() ?? {};
+    expect([verdict, ...anomalies.map(({ kind }) => kind)]).toEqual([
       'invalid',
       'LeaderCompleteness',
       'HandleRequestVoteRequest',

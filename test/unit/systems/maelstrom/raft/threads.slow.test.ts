@@ -17,8 +17,7 @@ describe('nodes with threads, under loss, duplication, reordering and kills', ()
     // With one seed in a hundred, no leader lasts until a commit.
     const committing = results.filter((result) => Number(result?.facts['in part: AdvanceCommitIndex']) > 0);
     expect(committing.length).toBeGreaterThanOrEqual(0.95 * SEEDS.length);
-    const { anomalies = [] } = judge(1, 'ignores logs when it votes', dialect) ?? {};
-    expect(anomalies.map(({ kind }) => kind)).toContain('LeaderCompleteness');
+    expect(judge(1, 'ignores logs when it votes', dialect)?.anomalies[0]?.kind).toBe('LeaderCompleteness');
   });
 
   it.each<[Variant, number]>([
