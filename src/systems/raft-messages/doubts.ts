@@ -107,12 +107,13 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
   const add = (applies: unknown, property: MessageProperty, cause: string, more?: Partial<Doubt>): void => {
     if (applies) doubts.push({ properties: [property], cause, ...more });
   };
-  for (const [type, { isOfLeaders, hasContent, hasCommit, rival }] of translator.others.types) {
+  for (const [type, { isOfLeaders, hasContent, hasCommit, isOpaque, rival }] of translator.others.types) {
     const isByType = translator.names.mapping.groups?.some((field) => field.startsWith('type.'));
     const names = isByType ? namesInType(type).slice(-1) : [type];
     const line = isOfLeaders && !hasContent ? { heartbeat: names } : { ignore: names };
     const what = `\`${type}\` was not understood, and may ${hasContent ? 'carry or acknowledge entries' : `be ${isOfLeaders ? "a leader's heartbeat" : 'an acknowledgement'}`}`;
     const properties: MessageProperty[] = needs('acknowledgements') || hasCommit ? ['CommitQuorum'] : [];
+    if (isOpaque && !/snap/i.test(type)) properties.push('LogMatching');
     if (!tally.read.has('RequestVote') && !isOfLeaders) properties.push('VoteOnce');
     doubts.push({ properties, cause: what, line: /snap/i.test(type) ? undefined : line, isAdvised: !hasContent });
     add(

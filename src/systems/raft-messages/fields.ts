@@ -176,6 +176,11 @@ export class FieldFinder {
     return undefined;
   }
 
+  isPreVoteFlag(name: string): boolean {
+    const paths = MESSAGE_KINDS.flatMap((kind) => this.paths.get(kind)?.get('preVote') ?? []);
+    return paths.some(({ names }) => names.at(-1) === name);
+  }
+
   /** Whether this normalized name is one of Raft's fields, or a wrapper around them. */
   knows(part: MappedPart, name: string): boolean {
     return this.known.get(part)?.has(name) === true || WRAPPERS.includes(name) || name === ENVELOPE;

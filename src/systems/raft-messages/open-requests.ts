@@ -24,6 +24,10 @@ export class OpenRequests<Asked = Request> {
     for (const old of [...this.byKey.keys()].slice(0, MOST)) this.byKey.delete(old);
   }
 
+  has(key: string): boolean {
+    return this.byKey.has(key);
+  }
+
   /** The request that a response with this key would answer, if that is unambiguous. */
   peek(key: string): Asked | undefined {
     return this.byKey.get(key)?.request;

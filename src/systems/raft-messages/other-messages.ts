@@ -18,6 +18,8 @@ export interface OtherType {
   hasContent: boolean;
   /** Whether a leader has sent it with what may be its commit index. */
   hasCommit?: boolean;
+  /** Whether the checker was told that it may have carried anything. */
+  isOpaque?: boolean;
   /** Set if two nodes have sent it in one term: "n2 in term 3". */
   rival?: string;
 }
@@ -129,6 +131,8 @@ export class OtherMessages {
     }
     if (isNamed && (isDeclared || !hasIndex)) return undefined;
     this.unexplained = type;
+    const other = this.types.get(type);
+    if (other) other.isOpaque = true;
     // A snapshot without further entries explains an acknowledgement only up to its own end.
     const end = Number(fields.get('lastincludedindex') ?? Number.NaN) + indexes.shift;
     const hasEntries = [...fields.values()].some((value) => Array.isArray(value) && value.some(isObject));

@@ -162,7 +162,8 @@ export class RaftGroup {
   private allowSnapshot({ timeUs, link, request }: Written, answer: MessageOf<'AppendEntriesResponse'>): void {
     const { term, matchIndex = 0 } = answer;
     const asked = request?.readings[0]?.message;
-    const from = asked?.type === 'AppendEntries' ? (asked.prevLogIndex ?? 0) : matchIndex - 1;
+    const from =
+      asked?.type === 'AppendEntries' ? (asked.prevLogIndex ?? 0) : (answer.matchIndex ?? Number.POSITIVE_INFINITY) - 1;
     if (!this.snapshots.mayPrecede(link.from, term, from, matchIndex) || this.fetched.get(link.from) === term) return;
     this.fetched.set(link.from, term);
     this.trace.add(timeUs, link.from, { name: 'InstallSnapshot', term });

@@ -28,6 +28,8 @@ export class Translator {
   /** Only for servers. */
   readonly types: ServerTypes | undefined;
   private readonly open = new Map<NodeId, OpenRequests>();
+  /** Those of each node's previous process. A server's connection may still pass on an answer that it has written. */
+  private readonly former = new Map<NodeId, OpenRequests | undefined>();
   private readonly entries = new Map<NodeId, SentEntries>();
   /**
    * The fields seen in any message so far. Go omits fields that are zero or false, so once a field has been seen, its
@@ -68,6 +70,7 @@ export class Translator {
   }
 
   started(node: NodeId): void {
+    this.former.set(node, this.open.get(node));
     this.open.delete(node);
     this.entries.delete(node);
   }
@@ -106,7 +109,7 @@ export class Translator {
     const { names, types } = this;
     const { writer, dest, body } = envelope;
     const id = body.in_reply_to;
-    const request = isId(id) ? this.open.get(writer)?.peek(`${dest} #${id}`) : undefined;
+    const request = isId(id) ? this.openAt(writer, `${dest} #${id}`)?.peek(`${dest} #${id}`) : undefined;
     const kind = types ? types.kindOf(envelope, fields, request !== undefined) : names.kindsOf(body.type)[0];
     if (kind === undefined) {
       const answer = request && ANSWER_TO[request.type];
@@ -151,7 +154,7 @@ export class Translator {
     return this.others.read(envelope, fields, asked, body.type !== undefined && !isRaft(body.type));
   }
 
-  private requestVote({ id }: TrackedMessage, fields: Fields): PartialMessage {
+  private requestVote({ id, writer }: TrackedMessage, fields: Fields): PartialMessage {
     const { seen, indexes } = this;
     const term = this.term(fields, 'RequestVote');
     const preVote = Boolean(this.names.get(fields, 'RequestVote', 'preVote'));
@@ -162,7 +165,7 @@ export class Translator {
     const lastLogIndex = seen.lastLogIndex ? indexes.lastLogIndex(given ?? 0, lastTerm) : undefined;
     const lastLogTerm = this.termAt(lastLogIndex, lastTerm);
     indexes.highest = Math.max(indexes.highest, lastLogIndex ?? 0);
-    this.unmapped.note(fields, 'RequestVote', { lastLogIndex: given, lastLogTerm: lastTerm });
+    this.unmapped.note({ fields, writer }, 'RequestVote', { lastLogIndex: given, lastLogTerm: lastTerm });
     return { type: 'RequestVote', term, ...(preVote && { preVote }), lastLogIndex, lastLogTerm, rpcNumber: id };
   }
 
@@ -190,8 +193,10 @@ export class Translator {
     indexes.highest = Math.max(indexes.highest, end);
     const leaderCommit = indexes.leaderCommit(commit, { term, end, hasEntries, isBare: !hasEntries && !prevLogTerm });
     const found = { prevLogIndex: stated, prevLogTerm: previousTerm, entries: given };
-    this.unmapped.note(fields, 'AppendEntries', found);
-    this.unmapped.note(fields, 'AppendEntries', { leaderCommit: commit }, (value) => indexes.keepsUp(value));
+    this.unmapped.note({ fields, writer }, 'AppendEntries', found);
+    this.unmapped.note({ fields, writer }, 'AppendEntries', { leaderCommit: commit }, (value) =>
+      indexes.keepsUp(value),
+    );
     const message = { type: 'AppendEntries', term, prevLogIndex, prevLogTerm, leaderCommit, rpcNumber: id } as const;
     if (!hasEntries) return listed || !mayHide(Array.isArray) ? { ...message, entries: [] } : message;
     if (prevLogIndex === undefined) return { ...message, entryCount: listed.length };
@@ -232,7 +237,7 @@ export class Translator {
     const mayBePreVote =
       (preVotes.marked && request === undefined && !preVotes.markedAnswers) ||
       (preVotes.requests && !preVotes.answers && (request === undefined || !isId(envelope.body.in_reply_to)));
-    this.unmapped.note(fields, type, { granted });
+    this.unmapped.note({ fields, writer: envelope.writer }, type, { granted });
     this.unclearVotes += Number(granted === true && mayBePreVote);
     return {
       type,
@@ -246,7 +251,7 @@ export class Translator {
   private acknowledgement(envelope: TrackedMessage, fields: Fields): PartialMessage {
     const type = 'AppendEntriesResponse';
     const success = this.outcome(fields, 'success');
-    this.unmapped.note(fields, type, { success });
+    this.unmapped.note({ fields, writer: envelope.writer }, type, { success });
     const given = this.number(fields, type, 'matchIndex');
     this.seen.matchIndex ||= Boolean(given) || this.names.mapping[type]?.matchIndex !== undefined;
     const { term, request } = this.answered(envelope, fields, 'AppendEntries', success);
@@ -260,7 +265,7 @@ export class Translator {
     const isElsewhere = given === undefined && this.unmapped.hasAny(fields, type, mayExceedEnd);
     // If the request is known, only an index past its end is news.
     const mayBeMatch = (value: unknown) => (end === undefined ? this.indexes.keepsUp(value) : mayExceedEnd(value));
-    this.unmapped.note(fields, type, { matchIndex: given }, mayBeMatch);
+    this.unmapped.note({ fields, writer: envelope.writer }, type, { matchIndex: given }, mayBeMatch);
     if (given !== undefined && this.seen.matchIndex) {
       this.seen.acceptedIndex ||= success === true;
       return { ...answer, matchIndex: this.indexes.matchIndex(given, entryCount ? end : undefined) };
@@ -281,7 +286,8 @@ export class Translator {
     const open = this.open.get(writer);
     const given = this.number(fields, ANSWER_TO[type], 'term');
     const only = open?.answered(`${dest} ${type}`);
-    const request = isId(body.in_reply_to) ? open?.answered(`${dest} #${body.in_reply_to}`) : undefined;
+    const key = `${dest} #${body.in_reply_to}`;
+    const request = isId(body.in_reply_to) ? this.openAt(writer, key)?.answered(key) : undefined;
     if (request?.type === type) {
       // Use the request's term if it is higher and the response agrees: a node may fill in its response before it
       // adopts that term.
@@ -291,8 +297,16 @@ export class Translator {
     const term = this.term(fields, ANSWER_TO[type]);
     // Pair the response with the only open request, but only if the node responds to every request. A node whose
     // responses carry a match index need not.
-    const answersEach = !isId(body.in_reply_to) && (type === 'RequestVote' || !this.seen.matchIndex);
+    const mayHaveIndex = () =>
+      this.seen.matchIndex ||
+      this.unmapped.hasAny(fields, ANSWER_TO[type], (value) => this.indexes.mayExceed(0, value));
+    const answersEach = !isId(body.in_reply_to) && (type === 'RequestVote' || !mayHaveIndex());
     return answersEach && only?.term === term ? { term, request: only } : { term };
+  }
+
+  private openAt(node: NodeId, key: string): OpenRequests | undefined {
+    const open = this.open.get(node);
+    return !this.types || open?.has(key) ? open : this.former.get(node);
   }
 
   /** Reads `granted` or `success` from a response. Undefined if the response does not say. */

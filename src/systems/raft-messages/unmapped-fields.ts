@@ -1,3 +1,4 @@
+import type { NodeId } from 'assay/plugin';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type FieldFinder, type Fields, wholeNumberIn } from './fields.js';
 import type { MessageKind } from './mapping.js';
@@ -26,11 +27,18 @@ export interface MissingField {
   readonly candidates: readonly string[];
 }
 
+/** In how many messages a field of Raft was absent, how well each unknown field fits it, and each node's last message. */
+interface Absence {
+  times: number;
+  readonly scores: Map<string, number>;
+  readonly last: Map<NodeId, Fields>;
+}
+
 /** Watches the fields that the mapping does not know, because one of them may be Raft's under another name. */
 export class UnmappedFields {
   private readonly found = new Set<string>();
-  /** By `KIND.FIELD`: in how many messages it was absent, and how well each unknown field of those fits it. */
-  private readonly absent = new Map<string, { times: number; readonly candidates: Map<string, number> }>();
+  /** By `KIND.FIELD`. */
+  private readonly absent = new Map<string, Absence>();
 
   constructor(private readonly names: FieldFinder) {}
 
@@ -39,7 +47,7 @@ export class UnmappedFields {
    * @param fits whether an unknown field's value is one that they could have
    */
   note(
-    fields: Fields,
+    { fields, writer }: { readonly fields: Fields; readonly writer: NodeId },
     kind: MessageKind,
     values: Readonly<Record<string, unknown>>,
     fits?: (value: unknown) => boolean,
@@ -48,17 +56,19 @@ export class UnmappedFields {
       const key = `${kind}.${field}`;
       if (this.found.has(key)) continue;
       if (values[field] !== undefined) this.found.add(key);
-      const absent = getOrAdd(this.absent, key, () => ({ times: 0, candidates: new Map<string, number>() }));
+      const absent = getOrAdd(this.absent, key, (): Absence => ({ times: 0, scores: new Map(), last: new Map() }));
       if (++absent.times > MOST.absences) continue;
+      const last = absent.last.get(writer);
+      absent.last.set(writer, fields);
+      const own = this.names.withoutEnvelope(fields);
       for (const [name, value] of this.of(fields, kind, field === 'granted' || field === 'success')) {
         const candidate = candidateFor(field, name, value);
-        if (candidate === undefined || absent.candidates.size >= MOST.names) continue;
+        // An index or a term changes, unlike the id of its sender.
+        const isSame = typeof value === 'number' && (last === undefined || last.get(name) === fields.get(name));
+        if (candidate === undefined || isSame || absent.scores.size >= MOST.names) continue;
         // A flag of the message itself is likelier than one of its envelope.
-        const weight = this.names.withoutEnvelope(fields).has(name) ? 1 : 0.1;
-        absent.candidates.set(
-          candidate,
-          (absent.candidates.get(candidate) ?? 0) + (fits?.(value) === false ? -1 : weight),
-        );
+        const weight = fits?.(value) === false ? -1 : own.has(name) ? 1 : 0.1;
+        absent.scores.set(candidate, (absent.scores.get(candidate) ?? 0) + weight);
       }
     }
   }
@@ -68,13 +78,13 @@ export class UnmappedFields {
   }
 
   missing(): MissingField[] {
-    return [...this.absent].flatMap(([key, { candidates }]) => {
+    return [...this.absent].flatMap(([key, { scores }]) => {
       const [kind, field] = key.split('.') as [MessageKind, string];
-      const sorted = [...candidates].sort(([, one], [, other]) => other - one);
+      const sorted = [...scores].sort(([, one], [, other]) => other - one);
       const likely = sorted.flatMap(([name, score]) => (2 * score > (sorted[0]?.[1] ?? 0) && score > 0 ? name : []));
       // Of the values of one field, the commonest is the one that agrees.
       const first = likely.filter((name, at) => likely.findIndex((each) => stem(each) === stem(name)) === at);
-      return this.found.has(key) ? [] : { kind, field, candidates: first };
+      return this.found.has(key) ? [] : { kind, field, candidates: first.length > 1 ? first.map(stem) : first };
     });
   }
 
@@ -91,7 +101,7 @@ export class UnmappedFields {
   private of(fields: Fields, kind: MessageKind, withFlags = false): [string, unknown][] {
     const others: [string, unknown][] = [];
     for (const [name, value] of fields) {
-      if (withFlags && typeof value === 'boolean' && !name.includes('pre')) others.push([name, value]);
+      if (withFlags && typeof value === 'boolean' && !this.names.isPreVoteFlag(name)) others.push([name, value]);
       else if (
         !value ||
         this.names.knows(kind, name) ||
@@ -106,7 +116,7 @@ export class UnmappedFields {
   }
 }
 
-const stem = (candidate: string): string | undefined => candidate.split('=')[0];
+const stem = (candidate: string): string => candidate.replace(/=.*/, '');
 
 /** What a mapping would say if this unknown field were Raft's `field`. */
 function candidateFor(field: string, name: string, value: unknown): string | undefined {

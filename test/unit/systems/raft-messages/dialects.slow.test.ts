@@ -31,7 +31,9 @@ async function advised({ nodes }: Script, traffic: readonly PeerTraffic[]): Prom
   const step = MessagesStep.of(await planRun(options, catalogue));
   for (const [timeUs, each] of traffic.entries()) step?.observe(timeUs, each);
   const line = /observation: (.*),$/m.exec(step?.conclude()?.wayOut ?? '')?.[1];
-  return line === undefined ? GIVEN : new Function(`return ${line}`)().peerMessages;
+  // A run with hardly any commit does not show which field has the commit index, so the user fills it in.
+  const filled = line?.replace("leaderCommit: '…'", "leaderCommit: 'durableUpTo'");
+  return filled === undefined ? GIVEN : new Function(`return ${filled}`)().peerMessages;
 }
 
 function* renderings(script: Script, random: Random): Generator<[Dialect, PeerTraffic[]]> {
