@@ -29,11 +29,13 @@ export default defineNemesis({
       }),
     ),
   next({ nodes, random, available, upgrade = {}, needsOldNode = false, isLast = false, victim }) {
-    if (!isLast && nodes.length === 1 && needsOldNode) return undefined;
+    // It is always the same node, because rounds that overlap could otherwise upgrade all nodes between them.
+    const kept = needsOldNode && !isLast ? nodes.at(-1) : undefined;
+    const free = (isLast ? nodes : available()).filter((node) => node !== kept);
     // The last round upgrades all nodes. Earlier rounds leave at least one node on its old version, unless the cluster
     // has only one node.
     const count = isLast ? nodes.length : random.int(1, Math.max(1, nodes.length - 1));
-    const targets = victim ? [victim] : random.shuffle(isLast ? nodes : available()).slice(0, count);
+    const targets = victim && victim !== kept ? [victim] : random.shuffle(free).slice(0, count);
     if (targets.length === 0) return undefined;
     return { faults: targets.map((node): Fault => ({ kind: 'upgrade', nodes: [node], options: upgrade })) };
   },

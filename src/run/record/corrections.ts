@@ -343,6 +343,7 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'whether a node that was a traitor counts towards a quorum that must serve',
     affects: ({ counts }) => 'byzantine' in counts.faults,
   },
+  { revision: 27, what: 'which node keeps its old version', affects: ({ counts }) => 'upgrade' in counts.faults },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

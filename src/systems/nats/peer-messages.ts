@@ -35,10 +35,7 @@ const ID_BYTES = 8;
 const REPLICAS = /^[SC]-R(\d+)/;
 /** Before 2.10.10, a vote names the term that the voter had before the request. */
 const VOTES_WITH_OLD_TERM = /^2\.(\d\.|10\.\d\b)/;
-/**
- * Since 2.11.5, a leader ends each message of a catch-up with its own term. An older server stores such a message whole,
- * and later sends it on with that stale term.
- */
+/** Since 2.11.5, a catch-up message ends with its sender's term. An older server stores it, and sends it on unchanged. */
 const NAMES_LEADER_TERM = /^2\.(11\.([5-9]|\d\d+)|(1[2-9]|[2-9]\d)\.\d+)/;
 /** Beyond this number, the inboxes that have gone longest without a request are forgotten. */
 const MOST_INBOXES = 100_000;

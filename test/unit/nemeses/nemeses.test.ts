@@ -187,6 +187,17 @@ describe('nemesis', () => {
     expect(upgrade.next({ ...alone, needsOldNode: true })).toBeUndefined();
   });
 
+  it('upgrade spares the same node in all rounds if a rollback needs an old node, because rounds may overlap', () => {
+    const upgraded = [undefined, 'n1', 'n2', 'n3'].flatMap((victim) =>
+      Array.from({ length: 20 }, (_, seed) => {
+        const given = { ...context(upgrade, {}, 3, seed), options: { to: '', stay: false }, needsOldNode: true };
+        return upgrade.next({ ...given, ...(victim && { victim }) })?.faults.flatMap(nodesOf) ?? [];
+      }),
+    );
+    expect([...new Set(upgraded.flat())].sort()).toEqual(['n1', 'n2']);
+    expect(upgraded).not.toContainEqual([]);
+  });
+
   it('upgrade reads the options to change, and refuses other texts', () => {
     const { options, upgradesTo } = upgrade;
     const to = 'reads=lease+snapshot-entries=50';
