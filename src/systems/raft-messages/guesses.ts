@@ -87,7 +87,8 @@ export class Guesses {
       .map(({ lineForCommits: line, pastTheEnd }): Guess => {
         const cause = 'the commit index begins above the log, so it may be a length';
         const reading = { commitIsLength: true };
-        return { properties: ['CommitQuorum'], cause, line, reading, isLikely: false, isAdvised: pastTheEnd !== 0 };
+        const properties = ['CommitQuorum', 'LeaderCompleteness', 'StateMachineSafety'] as const;
+        return { properties, cause, line, reading, isLikely: false, isAdvised: pastTheEnd !== 0 };
       });
     // Each guess costs a reading.
     const likeliest = (all: Guess[]) =>

@@ -28,6 +28,7 @@ export interface OtherType {
 export interface OtherRequest {
   readonly type: string;
   readonly isHeartbeat: boolean;
+  readonly isIgnored?: boolean;
 }
 
 /**
@@ -40,6 +41,7 @@ export class OtherMessages {
   /** The type of the last message, if it may have asked for a snapshot or brought one. The reader resets it. */
   unexplained: string | undefined;
   private readonly open = new OpenRequests<OtherRequest | 'raft'>();
+  private hasAsked = false;
   private readonly terms = new Map<number, { readonly candidates: Set<NodeId>; leader?: NodeId; sender?: NodeId }>();
   private readonly ledTerms = new Map<NodeId, number>();
 
@@ -53,7 +55,7 @@ export class OtherMessages {
     const known = this.termOf(term);
     known.candidates.add(envelope.writer);
     // A restarted node reuses its ids, so that of an earlier request of another type no longer says what is answered.
-    if (this.types.size > 0 || this.names.mapping.heartbeat || this.names.mapping.ignore) this.asks(envelope, 'raft');
+    if (this.hasAsked) this.asks(envelope, 'raft');
     if (type !== 'AppendEntries') return;
     known.leader ??= envelope.writer;
     this.ledTerms.set(envelope.writer, term);
@@ -87,14 +89,14 @@ export class OtherMessages {
     const { names, indexes } = this;
     const { writer, dest, body } = envelope;
     const type = asked?.type ?? String(body.type ?? 'no type');
-    const ignores = isAmong(names.mapping.ignore, type) || isAmong(names.mapping.ignore, body.type);
+    const ignores = asked?.isIgnored || isAmong(names.mapping.ignore, body.type);
     const isDeclared = isAmong(names.mapping.heartbeat, type);
     const isSnapshot = names.ofServers && /snap/i.test(type);
     const given = MESSAGE_KINDS.map((kind) => this.number(fields, kind, 'term')).find((each) => each !== undefined);
     // A server may send a snapshot as plain bytes.
     const term = given ?? (isSnapshot && !asked ? this.ledTerms.get(writer) : undefined);
     if (ignores || term === undefined || term < 0) {
-      if (ignores) this.asks(envelope, { type, isHeartbeat: false });
+      if (ignores) this.asks(envelope, { type, isHeartbeat: false, isIgnored: true });
       else if (!isDeclared) this.unexplained = type;
       return undefined;
     }
@@ -140,7 +142,8 @@ export class OtherMessages {
     return isPlain ? { type: 'InstallSnapshot', term, lastIncludedIndex: end } : { type: 'Other', term };
   }
 
-  private asks({ writer, dest, body }: TrackedMessage, request: OtherRequest | 'raft'): void {
+  asks({ writer, dest, body }: TrackedMessage, request: OtherRequest | 'raft'): void {
+    this.hasAsked = true;
     if (isId(body.msg_id)) this.open.delivered(`${writer} ${dest} ${body.msg_id}`, request);
   }
 

@@ -140,6 +140,7 @@ export class Translator {
     if (typeof body.type === 'string' && normalizeName(body.type).includes('prevote')) {
       const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
       this.preVotes[isAnswer ? 'answers' : 'requests'] = true;
+      if (!isAnswer) this.others.asks(envelope, { type: body.type, isHeartbeat: false, isIgnored: true });
       return undefined;
     }
     // A server's answer to a pre-vote has no type.
@@ -262,7 +263,7 @@ export class Translator {
     // Trust `matchIndex` only once it has been non-zero or is in the mapping: some nodes send the field but never set
     // it.
     const mayExceedEnd = (value: unknown) => this.indexes.mayExceed(end ?? 0, value);
-    const isElsewhere = given === undefined && this.unmapped.hasAny(fields, type, mayExceedEnd);
+    const isElsewhere = given === undefined && this.unmapped.hasIndex(fields, envelope.writer, mayExceedEnd);
     // If the request is known, only an index past its end is news.
     const mayBeMatch = (value: unknown) => (end === undefined ? this.indexes.keepsUp(value) : mayExceedEnd(value));
     this.unmapped.note({ fields, writer: envelope.writer }, type, { matchIndex: given }, mayBeMatch);

@@ -37,6 +37,8 @@ interface Absence {
 /** Watches the fields that the mapping does not know, because one of them may be Raft's under another name. */
 export class UnmappedFields {
   private readonly found = new Set<string>();
+  private readonly lastAnswers = new Map<NodeId, Fields>();
+  private readonly changing = new Set<string>();
   /** By `KIND.FIELD`. */
   private readonly absent = new Map<string, Absence>();
 
@@ -88,6 +90,15 @@ export class UnmappedFields {
     });
   }
 
+  /** Like {@link hasAny} for an acknowledgement, but without the fields that never change, such as its sender's id. */
+  hasIndex(fields: Fields, writer: NodeId, fits: (value: unknown) => boolean): boolean {
+    const last = this.lastAnswers.get(writer);
+    this.lastAnswers.set(writer, fields);
+    const all = this.of(fields, 'AppendEntriesResponse');
+    for (const [name] of last ? all : []) if (last?.get(name) !== fields.get(name)) this.changing.add(name);
+    return all.some(([name, value]) => fits(value) && (last === undefined || this.changing.has(name)));
+  }
+
   /** Whether an unknown field has such a value, and so may be a Raft field under another name. */
   hasAny(fields: Fields, kind: MessageKind, fits: (value: unknown) => boolean): boolean {
     return this.of(fields, kind).some(([, value]) => fits(value));
@@ -122,9 +133,7 @@ const stem = (candidate: string): string => candidate.replace(/=.*/, '');
 function candidateFor(field: string, name: string, value: unknown): string | undefined {
   if (field === 'entries') return Array.isArray(value) ? name : undefined;
   if (field !== 'granted' && field !== 'success') return typeof value === 'number' ? name : undefined;
-  if (value === true) return name;
+  if (typeof value === 'boolean') return /rej|refus|den|fail|err/.test(name) ? `${name}=false` : name;
   // A text with a number is rather the name of a node.
-  return value === false || (typeof value === 'string' && /^[a-z_]{1,20}$/i.test(value))
-    ? `${name}=${value}`
-    : undefined;
+  return typeof value === 'string' && /^[a-z_]{1,20}$/i.test(value) ? `${name}=${value}` : undefined;
 }

@@ -83,7 +83,7 @@ it.each([
 
 /** What a row may name as the reason for a missing tick, if the dialect has this feature. */
 const REASONS: Partial<Record<keyof Dialect, RegExp>> = {
-  names: /durableupto|agreed|yes|have|Elect|Push/i,
+  names: /leaderCommit|agreed|yes|have|Elect|Push/i,
   indexes: /firstIndex|commitIsLength/,
   heartbeats: /Ping/,
   groups: /groups: /,
