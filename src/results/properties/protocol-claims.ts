@@ -227,7 +227,12 @@ export function statusClaims(check: Check, { words = LEADER_WORDS, checks }: Jud
   ];
   const isBroken = ({ brokenBy }: Claim): boolean => check.anomalies.some(({ kind }) => brokenBy?.includes(kind));
   // The check of the servers' messages knows better why a property has no evidence.
+  // It also sees more leaders than polling does.
+  const isSeenBetter = ({ name }: Claim): boolean =>
+    name === OF_RAFT.ElectionSafety.name &&
+    checks.some(({ properties }) => properties?.some((each) => each.name === name && each.evidence.count > 0));
   const isTold = (each: Claim): boolean =>
-    isBroken(each) || (ofSteps.length === 0 && (each.evidence.count > 0 || !checks.some(isOfServers)));
+    isBroken(each) ||
+    (ofSteps.length === 0 && !isSeenBetter(each) && (each.evidence.count > 0 || !checks.some(isOfServers)));
   return [...ofRaft.filter(isTold), status];
 }

@@ -68,6 +68,8 @@ export function notePart(part: Part, { from, to }: Written['link'], message: Par
   if (message.type !== 'AppendEntries') return void part.campaigns.add(`${from} ${term}`);
   const { prevLogIndex, prevLogTerm, entries = [], entryCount = entries.length } = message;
   part.led.add(term);
+  // Entries whose place is unknown may have continued the log.
+  if (prevLogIndex === undefined && entryCount > 0) part.end = (part.end ?? start ?? 0) + entryCount;
   if (prevLogIndex === undefined) return;
   part.start ??= start ?? prevLogIndex;
   const end = part.end ?? part.start;

@@ -254,9 +254,15 @@ it('a second vote after a lost disk is legal, and earns no tick', () => {
 
 it('a property that the decoder cannot show earns no tick', () => {
   const servers = new Servers({ cannotShow: { ElectionSafety: 'terms are made up' } }).vote('n0', 'n1', 1);
-  expect(servers.append('n0', 'n1', 1, [0, 0], []).row('Election Safety')).toBe(
-    'partly: 1 election; terms are made up',
-  );
+  const polled = {
+    checker: 'reported-status',
+    verdict: 'valid',
+    summary: '',
+    anomalies: [],
+    facts: { terms: 2 },
+  } as const;
+  const { result } = servers.append('n0', 'n1', 1, [0, 0], []);
+  expect(rowsOf({ checks: [polled, result] })['Election Safety']).toBe('partly: 1 election; terms are made up');
 });
 
 it("an exception of the checker is Assay's failure, and no unreadable traffic", () => {
