@@ -145,6 +145,7 @@ export default defineSystem({
   },
   observation: {
     atomicDigests: true,
-    peerMessages: ({ transport }) => (transport === 'tcp' ? { decoder: 'msgpack', quorums: 'majority' } : undefined),
+    peerMessages: ({ transport }) =>
+      transport === 'tcp' ? { decoder: 'msgpack', groups: [], quorums: 'majority' } : undefined,
   },
 });

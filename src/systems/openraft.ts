@@ -102,6 +102,7 @@ export default defineSystem({
     peerMessages: {
       decoder: decodeCalls,
       ports: 'all',
+      groups: [],
       quorums: 'majority',
       cannotShow: { ElectionSafety: SEVERAL_LEADERS, VoteOnce: SEVERAL_LEADERS },
     },

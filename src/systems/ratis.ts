@@ -118,7 +118,7 @@ export default defineSystem({
     upgrades: releases.upgrades,
   },
   observation: {
-    peerMessages: { decoder: ratisMessages, ports: 'all', quorums: 'majority' },
+    peerMessages: { decoder: ratisMessages, ports: 'all', groups: [], quorums: 'majority' },
     // After these errors, Ratis closes the server. The store opens it again, so no exit shows them.
     fatalLines: [
       /StateMachineUpdater caught a Throwable/,

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findInPath } from '../../src/backends/process/command.js';
+import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { lacksSupervisor } from '../support/native.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
@@ -23,7 +24,11 @@ async function logsOfValidRun(flags: string): Promise<string> {
   expect(exitCode, stdout).toBe(0);
   expect(output).toMatch(/faults confirmed (\d+) of \1 /);
   expect(output).toMatch(/[1-9]\d* digests of their states were compared/);
-  expect(output).toMatch(/✓ Commit quorum [1-9]/);
+  // A commit during a change of members may count a node whose vote is in doubt.
+  const { checks } = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
+  const quorum = checks.flatMap(({ properties = [] }) => properties).find(({ name }) => name === 'Commit quorum');
+  expect(quorum?.evidence.count).toBeGreaterThan(0);
+  expect(quorum?.lacks ?? 'the voters were in doubt').toMatch(/^the voters were in doubt[^;]*$/);
   return ['n1', 'n2', 'n3']
     .map((node) => readFileSync(join(folder, `results/latest/nodes/${node}.log`), 'utf8'))
     .join('');

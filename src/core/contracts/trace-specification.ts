@@ -104,8 +104,8 @@ export interface TraceEvidence {
   /** By rule: how many steps were judged, and how many broke it. */
   readonly checked: Readonly<Record<string, number>>;
   readonly broken: Readonly<Record<string, number>>;
-  /** How many steps needed each allowance, and when the first did. */
-  readonly allowed: ReadonlyMap<Allowance, { readonly times: number; readonly firstUs: number }>;
+  /** How many steps needed each allowance. */
+  readonly allowed: ReadonlyMap<Allowance, number>;
 }
 
 export interface PartialTraceResult extends CheckResult {

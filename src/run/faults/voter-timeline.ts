@@ -6,7 +6,7 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 
 /** A capture's times may differ from the run's by this much. */
-export const CLOCK_ERROR_US = 100_000;
+const CLOCK_ERROR_US = 100_000;
 
 /** Which nodes had a vote at each moment of a run, as far as Assay's own changes of members tell. */
 export class VoterTimeline {

@@ -9,7 +9,6 @@ import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import { decoderOf } from '../../systems/decoders/formats.js';
 import { mappingOf } from '../../systems/raft-messages/mapping.js';
 import { PeerReader } from '../../systems/raft-messages/peer-reader.js';
-import { CLOCK_ERROR_US } from '../faults/voter-timeline.js';
 import type { RunContext } from '../run-context.js';
 
 /** The most that the traces of all Raft groups take in a run's folder. */
@@ -37,7 +36,6 @@ export function addPeerMessages(run: RunContext): void {
   const ports = given.ports ?? nodeTraitsOf(system).image?.peerPorts ?? [];
   const { shows } = options.schedule ?? {};
   let loadUs = Number.POSITIVE_INFINITY;
-  let stoppedUs = Number.POSITIVE_INFINITY;
 
   const reader = new PeerReader({
     nodes,
@@ -49,7 +47,6 @@ export function addPeerMessages(run: RunContext): void {
     voters: given.voters,
     votersAt: run.voters.at,
     cannotShow: given.cannotShow,
-    endUs: () => stoppedUs,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
     syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
     loadUs: () => loadUs,
@@ -84,7 +81,6 @@ export function addPeerMessages(run: RunContext): void {
     onPhase(phase) {
       if (phase === 'load') loadUs = run.cluster?.clock.nowUs() ?? 0;
     },
-    onStop: () => (stoppedUs = (run.cluster?.clock.nowUs() ?? 0) - CLOCK_ERROR_US),
     afterRemoval() {
       saved.flush();
       isTold = true;

@@ -10,6 +10,7 @@ const FRAMES = { keepAlive: 0, continued: 1, whole: 2 } as const;
 
 export function peerMessages(): PeerMessages {
   return {
+    groups: [],
     quorums: 'majority',
     decoder() {
       const read = httpReader(readerOf);

@@ -1,4 +1,4 @@
-import { count, enumerated, type Micros } from 'assay/plugin';
+import { count, enumerated } from 'assay/plugin';
 import { MESSAGE_PROPERTIES, type MessageProperty, type PeerMessages } from '../../core/contracts/peer-messages.js';
 import type { Allowance } from '../../core/contracts/trace-specification.js';
 import { namesInType } from './fields.js';
@@ -23,10 +23,7 @@ export interface Doubt {
   readonly excuses?: readonly string[];
 }
 
-export interface DoubtSettings extends Pick<PeerMessages, 'cannotShow'> {
-  /** When the history ended, or infinity before that. What is allowed for later is counted, but costs no tick. */
-  readonly endUs?: (() => Micros) | undefined;
-}
+export type DoubtSettings = Pick<PeerMessages, 'cannotShow'>;
 
 const OF_LOGS = ['StateMachineSafety', 'LeaderCompleteness', 'LogMatching', 'LeaderAppendOnly'] as const;
 const OF_COMMITS = ['CommitQuorum', 'CommitByHalf', 'AdvanceCommitIndex'];
@@ -59,12 +56,11 @@ export function doubtsOf(reading: Reading, settings: DoubtSettings): Doubt[] {
     const cause = settings.cannotShow?.[property];
     return cause === undefined ? [] : { properties: [property], cause };
   });
-  const endUs = settings.endUs?.() ?? Number.POSITIVE_INFINITY;
   const all = [
     ...ofAdapter,
     ...ofFields(groups),
     ...ofAnswers(groups, reading.settings.ofServers),
-    ...groups.flatMap((group) => ofGroup(group, endUs)),
+    ...groups.flatMap(ofGroup),
   ];
   const keyOf = ({ cause, properties }: Doubt): string => `${cause} ${properties}`;
   return [...new Map(all.map((doubt) => [keyOf(doubt), doubt])).values()];
@@ -100,9 +96,9 @@ function ofAnswers(groups: readonly RaftGroup[], ofServers: boolean): Doubt[] {
   return [...doubts, { properties: MESSAGE_PROPERTIES, cause: 'some messages could not be read', voids }];
 }
 
-function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: RaftGroup, endUs: Micros): Doubt[] {
+function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: RaftGroup): Doubt[] {
   const { allowed, broken } = trace.evidence();
-  const needs = (allowance: Allowance): boolean => (allowed.get(allowance)?.firstUs ?? endUs) < endUs;
+  const needs = (allowance: Allowance): boolean => allowed.has(allowance);
   const doubts: Doubt[] = [];
   const add = (applies: unknown, property: MessageProperty, cause: string, more?: Partial<Doubt>): void => {
     if (applies) doubts.push({ properties: [property], cause, ...more });
@@ -110,7 +106,7 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
   for (const [type, { isOfLeaders, hasContent, hasCommit, isOpaque, rival }] of translator.others.types) {
     const isByType = translator.names.mapping.groups?.some((field) => field.startsWith('type.'));
     const names = isByType ? namesInType(type).slice(-1) : [type];
-    const line = isOfLeaders && !hasContent ? { heartbeat: names } : { ignore: names };
+    const line = isOfLeaders && (hasCommit || !hasContent) ? { heartbeat: names } : { ignore: names };
     const what = `\`${type}\` was not understood, and may ${hasContent ? 'carry or acknowledge entries' : `be ${isOfLeaders ? "a leader's heartbeat" : 'an acknowledgement'}`}`;
     const properties: MessageProperty[] = needs('acknowledgements') || hasCommit ? ['CommitQuorum'] : [];
     if (isOpaque && !/snap/i.test(type)) properties.push('LogMatching');
@@ -130,8 +126,9 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
     'CommitQuorum',
     isOutside
       ? 'a commit is legal only if some nodes are no voters; give `voters`'
-      : `the voters were in doubt during ${count(allowed.get('voters')?.times ?? 0, 'more commit')}`,
+      : `the voters were in doubt during ${count(allowed.get('voters') ?? 0, 'more commit')}`,
   );
+  add(translator.others.hasUntypedCommit, 'CommitQuorum', "a leader's message without a type may announce commits");
   add(needs('founder'), 'CommitQuorum', "the voters of the cluster's founder are unknown");
   add(needs('void-term'), 'CommitQuorum', "a leader's commits could not be judged, because its log was in doubt");
   const commit = Object.assign((all: number) => Math.ceil(all / 2), {

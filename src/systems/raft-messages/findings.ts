@@ -30,7 +30,13 @@ const FORMER_KINDS: Readonly<Record<'servers' | 'nodes', Readonly<Record<string,
   },
 };
 
-const NAMING: readonly string[] = ['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching'];
+const NAMING: readonly string[] = [
+  'ElectionSafety',
+  'VoteOnce',
+  'LeaderCompleteness',
+  'StateMachineSafety',
+  'LogMatching',
+];
 
 const isProperty = (rule: string): boolean => (MESSAGE_PROPERTIES as readonly string[]).includes(rule);
 

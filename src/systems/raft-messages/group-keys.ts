@@ -5,7 +5,9 @@ import { type FieldFinder, FieldPath, type Fields, normalizeName } from './field
 import type { Written } from './traffic.js';
 import { isIdOfNode } from './unmapped-fields.js';
 
-const MOST_PARTS = 500;
+const [MOST_PARTS, MOST_RECENT] = [500, 1000];
+/** Two groups may begin with a few equal entries, such as those that add their members. */
+const LEAST_SHARED = 8;
 
 /** A value as a name. Zero may be omitted, so both are the empty text. */
 export function textOf(value: unknown): string {
@@ -84,10 +86,14 @@ export function notePart(part: Part, { from, to }: Written['link'], message: Par
  */
 export class GroupCandidate {
   isRefuted = false;
-  /** Whether two of its groups have had a leader in the same term. */
+  /** Whether two of its groups have had different leaders in a term, or different commands at an index and term. */
   isLikely = false;
+  /** The last entries of recent requests, by index and term, and the indexes at which two groups had the same one. */
+  private readonly recent = new Map<string, { readonly value: string; readonly digest: number | undefined }>();
+  private readonly shared = new Set<number>();
+  private readonly leaders = new Map<number, NodeId>();
   private readonly parts = new Map<string, Part>();
-  private isInEntries = false;
+  isInEntries = false;
   /** Whether a group has begun with entries of another. It may be split off, if the other goes on beside it. */
   private hasForeignLog = false;
   /** For `from` and `to`: the values in each node's requests, the latest last. */
@@ -97,10 +103,14 @@ export class GroupCandidate {
   /** Whether a group's first leader has campaigned only in another group. It may have been appointed. */
   private hasAppointed = false;
 
-  /** @param all what all messages have shown, up to the first one with this field */
+  /**
+   * @param all what all messages have shown, up to the first one with this field
+   * @param snapshots the links that have carried a snapshot, which explains a gap
+   */
   constructor(
     readonly key: GroupKey,
     private readonly all: Part,
+    private readonly snapshots: ReadonlySet<string>,
   ) {
     if (all.terms.size > 0) this.parts.set('', structuredClone(all));
   }
@@ -108,6 +118,8 @@ export class GroupCandidate {
   get fits(): boolean {
     const { parts, ofNode, key } = this;
     if (this.isRefuted || !this.isInEntries || parts.size < 2) return false;
+    // One log under two values: a replaced node has another port, for example.
+    if (!this.isLikely && this.shared.size >= LEAST_SHARED) return false;
     if (this.hasForeignLog && !this.takesTurns) return false;
     const withEntries = [...parts.values()].filter(({ start = 0, end = 0 }) => end > start);
     if (this.hasAppointed && (withEntries.length < 2 || !withEntries.some(({ campaigns }) => campaigns.size > 0)))
@@ -129,7 +141,8 @@ export class GroupCandidate {
       const asked = `${link.to} ${link.from}`;
       const { success, matchIndex = -1 } = message.type === 'AppendEntriesResponse' ? message : {};
       if (success === false) part.gaps.delete(asked);
-      const hasOtherEntries = matchIndex >= (part.gaps.get(asked) ?? Number.POSITIVE_INFINITY);
+      const isPastGap = success === true && matchIndex >= (part.gaps.get(asked) ?? Number.POSITIVE_INFINITY);
+      const hasOtherEntries = isPastGap && !this.snapshots.has(asked);
       this.isRefuted ||= hasOtherEntries || (value !== '' && !part.links.has(asked));
       return;
     }
@@ -142,7 +155,8 @@ export class GroupCandidate {
     this.hasAppointed ||= wonElsewhere;
     this.isRefuted ||= (wonElsewhere && part.terms.size > 0) || this.parts.size > MOST_PARTS;
     this.hasForeignLog ||= logTerm < term && !part.terms.has(logTerm) && all.led.has(logTerm);
-    this.isLikely ||= isNewLeader && all.led.has(term);
+    this.isLikely ||= isNewLeader && getOrAdd(this.leaders, term, () => link.from) !== link.from;
+    if (message.type === 'AppendEntries' && !this.isLikely) this.compare(value, message);
     this.isInEntries ||= message.type === 'AppendEntries' && value !== '';
     notePart(part, link, message, all.start);
     for (const end of ['from', 'to'] as const) {
@@ -152,5 +166,17 @@ export class GroupCandidate {
       this.takesTurns ||= at >= 0 && end === 'from';
       values.push(...(at < 0 ? [value] : values.splice(at, 1)));
     }
+  }
+
+  private compare(value: string, message: Extract<PartialMessage, { readonly type: 'AppendEntries' }>): void {
+    const { term, prevLogIndex, entries, lastEntries = entries, entryCount = entries?.length } = message;
+    if (prevLogIndex === undefined || !entryCount || this.shared.size > MOST_RECENT) return;
+    // A request lists no entry that its sender has sent before.
+    const [index, digest] = [prevLogIndex + entryCount, lastEntries?.at(-1)?.digest];
+    if (this.recent.size > MOST_RECENT) this.recent.clear();
+    const other = getOrAdd(this.recent, `${index} ${term}`, () => ({ value, digest }));
+    if (other.value === value) return;
+    if (digest && other.digest && digest !== other.digest) this.isLikely = true;
+    else this.shared.add(index);
   }
 }

@@ -28,6 +28,7 @@ export class Guesses {
   private flags: { readonly path: FieldPath; readonly candidate: PreVoteCandidate<Request>; isInAnswers: boolean }[] =
     [];
   private readonly all = newPart();
+  private readonly snapshots = new Set<string>();
   private readonly leaders = new Set<string>();
 
   constructor(private readonly plain: Reading) {}
@@ -35,6 +36,9 @@ export class Guesses {
   observe(written: Written, fields: Fields | undefined, message: PartialMessage): void {
     const { type, term } = message;
     const isRequest = type === 'RequestVote' || type === 'AppendEntries';
+    const isSnapshot =
+      type === 'InstallSnapshot' || (type === 'Other' && /snap/i.test(String(written.envelope?.body.type)));
+    if (isSnapshot) this.snapshots.add(`${written.link.from} ${written.link.to}`);
     // A decoder that names groups knows them. A declared pre-vote says nothing about terms.
     if (written.group !== undefined || ('preVote' in message && message.preVote)) return;
     if (!isRequest && type !== 'RequestVoteResponse' && type !== 'AppendEntriesResponse') return;
@@ -45,8 +49,8 @@ export class Guesses {
     const mayBeNew = type === 'AppendEntries' && this.flags.length > 0;
     const isNewLeader = mayBeNew && leaders.size < leaders.add(`${written.link.from} ${term}`).size;
     const testsBeside = (flag: string) =>
-      this.groups.flatMap(({ key }) =>
-        key.field === flag ? [] : (request: Request) => key.of(...request) === key.of(written, fields),
+      this.groups.flatMap(({ key, isInEntries }) =>
+        key.field === flag || !isInEntries ? [] : (request: Request) => key.of(...request) === key.of(written, fields),
       );
     for (const flag of fields ? this.flags : []) {
       const value = type.startsWith('RequestVote') ? flag.path.read(fields as Fields) : undefined;
@@ -122,7 +126,7 @@ export class Guesses {
     const { fields, all, plain } = this;
     const { groups, RequestVote } = plain.settings.mapping;
     if (fields.size < fields.add(field).size && groups === undefined)
-      this.groups.push(new GroupCandidate(new GroupKey(field, plain.names), all));
+      this.groups.push(new GroupCandidate(new GroupKey(field, plain.names), all, this.snapshots));
     if (!mayBeFlag || RequestVote?.preVote || fields.size === fields.add(`${field}?`).size) return;
     const candidate = new PreVoteCandidate<Request>(field, all.led.size > 0 && all.campaigns.size > 0);
     this.flags.push({ path: new FieldPath(field), candidate, isInAnswers: false });

@@ -154,5 +154,8 @@ export class MessageCheck {
 const VIOLATION = 1e9;
 
 function keyOf(guesses: readonly Guess[]): string {
-  return guesses.map(({ reading }) => JSON.stringify(reading)).join();
+  return guesses
+    .map(({ reading }) => JSON.stringify(reading))
+    .sort()
+    .join();
 }

@@ -31,8 +31,6 @@ class RaftObserver implements Observer {
   private readonly nodes: ReadonlySet<NodeId>;
   private readonly check: MessageCheck;
   private readonly underWay = new WeakMap<Body, Written>();
-  /** When the check of the idle cluster began to change the members. */
-  private endUs = Number.POSITIVE_INFINITY;
 
   constructor(private readonly context: RaftContext) {
     const { nodes, mapping, workload } = context;
@@ -44,7 +42,6 @@ class RaftObserver implements Observer {
       ofServers: false,
       isStrict,
       isOptional: !isStrict && workload !== 'lin-kv',
-      endUs: () => this.endUs,
     });
   }
 
@@ -60,7 +57,6 @@ class RaftObserver implements Observer {
     if (nodes.has(writer) && nodes.has(dest) && nodes.has(src) && writer !== dest) {
       const [link, members] = [{ from: writer, to: dest }, context.votersAt?.(timeUs, writer)];
       const written: Written = { kind: 'written', timeUs, link, envelope, members, readings: [] };
-      if (members?.changes.at(-1)?.isProbed) this.endUs = Math.min(this.endUs, timeUs);
       this.underWay.set(body, written);
       check.observe(written, sizeOf(body));
     }

@@ -41,6 +41,7 @@ export class OtherMessages {
   /** The type of the last message, if it may have asked for a snapshot or brought one. The reader resets it. */
   unexplained: string | undefined;
   private readonly open = new OpenRequests<OtherRequest | 'raft'>();
+  hasUntypedCommit = false;
   private hasAsked = false;
   private readonly terms = new Map<number, { readonly candidates: Set<NodeId>; leader?: NodeId; sender?: NodeId }>();
   private readonly ledTerms = new Map<NodeId, number>();
@@ -108,6 +109,7 @@ export class OtherMessages {
     const isNamed = isDeclared || asked?.isHeartbeat === true || (!hasData && /heart_?beat/i.test(type));
     const isHeartbeat = isLeader && isNamed;
     const hasIndex = !isLeader && this.unmapped.hasAny(fields, 'AppendEntriesResponse', (n) => indexes.mayExceed(0, n));
+    this.hasUntypedCommit ||= isLeader && body.type === undefined && commit !== undefined;
     if (!isDeclared && hasOwnName && this.types.size < MOST.types) {
       const other = getOrAdd(this.types, type, () => ({ isOfLeaders: true, hasContent: false }));
       if (!asked) other.hasContent ||= hasData || (hasIndex && !known.candidates.has(writer));

@@ -65,7 +65,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     ...(groups.length > 0 && { trace: groups.map(({ trace }) => trace.file.described).join(', ') }),
     ...(explained + voided > 0 && { 'findings that another reading explains': explained + voided }),
     ...(unread === undefined ? factsOfRules(groups, properties) : { 'not read': unread }),
-    ...countsOf(groups, ({ allowed }) => [...allowed].map(([name, { times }]) => [`allowed: ${name}`, times])),
+    ...countsOf(groups, ({ allowed }) => [...allowed].map(([name, times]) => [`allowed: ${name}`, times])),
     ...countsOf(groups, ({ broken }) => Object.entries(broken)),
     ...Object.fromEntries(leads.map(({ kind, story }) => [`warning: ${kind}`, story.join(' ')])),
   };

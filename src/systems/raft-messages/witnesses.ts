@@ -20,6 +20,7 @@ export class Witnesses {
   private readonly recent = new Map<number, { readonly term: number | undefined; readonly got: Map<NodeId, number> }>();
   /** By node: the last entry for which it has got another command than some other node. */
   private readonly differed = new Map<NodeId, { readonly index: number; readonly digest: number }>();
+  private readonly last = new Map<NodeId, { readonly index: number; readonly digest: number | undefined }>();
 
   constructor(private readonly declared: readonly NodeId[] | undefined) {}
 
@@ -28,7 +29,10 @@ export class Witnesses {
     const { term, digest } = entry;
     if (this.declared) return this.declared.includes(node) ? { term } : entry;
     const isEmpty = EMPTY_DIGESTS.includes(digest);
-    const isRepeated = isEmpty || digest === this.differed.get(node)?.digest;
+    const last = this.last.get(node);
+    this.last.set(node, { index, digest });
+    const isRepeated =
+      isEmpty || digest === this.differed.get(node)?.digest || (digest === last?.digest && index !== last?.index);
     const surplus = (this.surplus.get(node) ?? 0) + (isRepeated ? -1 : 1);
     // A node that has once been sent many commands is no witness.
     const mayBeWitness = surplus <= MOST_COMMANDS;

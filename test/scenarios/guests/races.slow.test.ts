@@ -140,7 +140,8 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
       await release('races', '-static', '-s'),
       'cas',
       { at: 'any' },
-      { timeLimitMs: 20_000, rate: 2 },
+      // The run ends at the violation. How soon the sweep gets there depends on the seed and on the machine's libc.
+      { timeLimitMs: 120_000, rate: 2 },
     );
     expect((await played(options, { endsAtViolation: true }, catalogue)).record.verdict).toBe('invalid');
   });

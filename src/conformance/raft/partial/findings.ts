@@ -2,7 +2,6 @@ import type { MarkedFinding } from '../../../core/contracts/checker.js';
 import type { Allowance, TraceEvidence } from '../../../core/contracts/trace-specification.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
-import { getOrAdd } from '../../../core/kernel/maps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { describeAllowed, ViolationCollector } from '../../violations.js';
 import type { PartialNode } from './node.js';
@@ -75,7 +74,7 @@ export class RuleResults {
     { times: number; readonly first: string; readonly needs: TraceRequirement }
   >();
 
-  private readonly allowed = new Map<Allowance, { times: number; readonly firstUs: number }>();
+  private readonly allowed = new Map<Allowance, number>();
 
   constructor(private readonly observations: TraceContents) {}
 
@@ -85,8 +84,8 @@ export class RuleResults {
   }
 
   /** Called for each step that is legal only because Assay does not know enough. */
-  allow(allowance: Allowance, { timeUs = 0 }: PartialTraceEvent): void {
-    getOrAdd(this.allowed, allowance, () => ({ times: 0, firstUs: timeUs })).times++;
+  allow(allowance: Allowance): void {
+    this.allowed.set(allowance, (this.allowed.get(allowance) ?? 0) + 1);
   }
 
   evidence(): TraceEvidence {

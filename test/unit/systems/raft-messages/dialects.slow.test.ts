@@ -25,14 +25,15 @@ function judge({ nodes }: Script, traffic: readonly PeerTraffic[], given = GIVEN
 }
 
 /** The `peerMessages` that `assay doctor` prints. */
-async function advised({ nodes }: Script, traffic: readonly PeerTraffic[]): Promise<PeerMessages> {
+async function advised({ nodes, steps }: Script, traffic: readonly PeerTraffic[]): Promise<PeerMessages> {
   const catalogue = await catalogueOf({ ...REGISTERS, observation: { peerMessages: GIVEN } });
   const options = runOptions({ system: 'registers', workload: 'register', nodes: nodes.length });
   const step = MessagesStep.of(await planRun(options, catalogue));
   for (const [timeUs, each] of traffic.entries()) step?.observe(timeUs, each);
   const line = /observation: (.*),$/m.exec(step?.conclude()?.wayOut ?? '')?.[1];
   // A run with hardly any commit does not show which field has the commit index, so the user fills it in.
-  const filled = line?.replace("leaderCommit: '…'", "leaderCommit: 'durableUpTo'");
+  const commits = new Set(steps.map((step) => 'sent' in step && step.sent.message.leaderCommit));
+  const filled = commits.size > 12 ? line : line?.replace("leaderCommit: '…'", "leaderCommit: 'durableUpTo'");
   return filled === undefined ? GIVEN : new Function(`return ${filled}`)().peerMessages;
 }
 

@@ -346,3 +346,47 @@ it('a leader may give an inherited entry its own term, but not replace it by an 
   };
   expect([play('a'), play('')]).toEqual(['valid LeaderAppendOnly', 'invalid LeaderAppendOnly']);
 });
+
+it('a group is no less complete if a snapshot has brought a follower what no request had', () => {
+  const servers = new Servers();
+  for (const [range, leader] of ['n0', 'n1'].entries()) {
+    servers.extra = { range: range + 1 };
+    if (range > 0) servers.call(leader, 'n2', 'InstallSnapshot', { term: 1, lastIncludedIndex: 5 });
+    servers.append(leader, 'n2', 1, [5 * range, range], [leader]);
+  }
+  expect(servers.outcome).toBe('valid');
+});
+
+it('a witness may get many placeholders before any other node gets their commands', () => {
+  const commands = Array.from({ length: 30 }, (_, at) => `c${at}`);
+  const servers = new Servers().vote('n0', 'n1', 1).append(
+    'n0',
+    'n2',
+    1,
+    [0, 0],
+    commands.map(() => 'metadata'),
+  );
+  expect(servers.append('n0', 'n1', 1, [0, 0], commands).outcome).toBe('valid');
+});
+
+it("a leader's message without a type costs the tick if it has a commit index", () => {
+  const servers = new Servers()
+    .vote('n0', 'n1', 1)
+    .append('n0', 'n1', 1, [0, 0], ['a'])
+    .append('n0', 'n1', 1, [1, 1], [], 1);
+  servers.write('n0', 'n1', { body: { term: 1, commit: 2 } })();
+  expect(servers.row('Commit quorum')).toMatch(/^partly.*without a type/);
+});
+
+it('the port of a replaced node makes no group, and hides no violation', () => {
+  const servers = new Servers().vote('n0', 'n1', 1).vote('n0', 'n2', 1).append('n0', 'n2', 1, [0, 0], []);
+  for (let index = 0; index < 10; index++) {
+    for (const [to, port] of [
+      ['n1', 7000],
+      ['n2', 7001],
+    ] as const)
+      Object.assign(servers, { port }).append('n0', to, 1, [index, index && 1], [`c${index}`], index);
+    expect(servers.row('Election Safety')).toBe('holds: 1 election');
+  }
+  expect(servers.append('n0', 'n2', 1, [10, 1], ['x'], 11).outcome).toBe('invalid CommitQuorum');
+});

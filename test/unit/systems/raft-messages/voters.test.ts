@@ -105,11 +105,14 @@ it('a commit by two of five is legal while two nodes are removed, and a violatio
   expect(cluster.commit('n1').result.anomalies[0]?.title).toContain('at most 2 of 5 nodes');
 });
 
-it('what the check of the idle cluster leaves in doubt is counted, and costs no tick', () => {
-  const cluster = new Changing(FIVE.slice(0, 4), { endUs: () => 1e6 });
+it('the check of the idle cluster may remove any one member', () => {
+  const cluster = new Changing(FIVE.slice(0, 4));
   cluster.timeline.beginProbe(cluster.peers.timeUs, true);
   const { result } = cluster.commit('n1');
-  expect([rowOf(result), result.facts['allowed: voters']]).toEqual(['holds: 1 commit', 1]);
+  expect([rowOf(result), result.facts['allowed: voters']]).toEqual([
+    'partly: 1 commit; the voters were in doubt during 1 more commit',
+    1,
+  ]);
 });
 
 it("an adapter's learners do not count, once the elections have shown who votes", () => {

@@ -86,12 +86,12 @@ function oldCommit({ context, node }: SeenMessage, { log, term, commitIndex }: L
  * leader's own term and a majority has acknowledged it.
  */
 function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): Finding | undefined {
-  const { context, node, event } = seen;
+  const { context, node } = seen;
   const { findings, observations, logs } = context;
   const { term } = leader;
   const terms = leader.log.termAt(index, term);
   if (terms.to === 0 || index <= context.snapshotIndex) return undefined;
-  if (node.isUnsureIn(term)) return void findings.allow('founder', event);
+  if (node.isUnsureIn(term)) return void findings.allow('founder');
   const namesQuorum = observations.network?.namesProperties === true;
   const isOwn = namesQuorum && terms.from === term;
   const support = supportOf(context, leader, index);
@@ -101,7 +101,7 @@ function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): F
       index <= earlier.commitIndex || supportOf(context, earlier, index).is === 'certain';
     if (!namesQuorum) return undefined;
     if (support.is === 'certain' || (!isOwn && logs.before(term).some(vouches))) findings.checked(COMMIT_QUORUM);
-    else findings.allow('copies' in support ? 'acknowledgements' : support.is, event);
+    else findings.allow('copies' in support ? 'acknowledgements' : support.is);
     return undefined;
   }
   if (namesQuorum) findings.checked(COMMIT_QUORUM);

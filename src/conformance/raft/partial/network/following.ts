@@ -140,9 +140,9 @@ function accepts(
 }
 
 /** Whether a snapshot that the network did not show can have brought the entry at `index`, which must be committed then. */
-function hasFetched({ context, node, event }: SeenMessage, { term, commitIndex }: LeaderLog, index: number): boolean {
+function hasFetched({ context, node }: SeenMessage, { term, commitIndex }: LeaderLog, index: number): boolean {
   if (node.fetchedIn !== term || index > Math.max(commitIndex, committedBefore(context, term + 1))) return false;
-  context.findings.allow('snapshot', event);
+  context.findings.allow('snapshot');
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   return true;
 }

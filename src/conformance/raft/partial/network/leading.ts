@@ -23,7 +23,7 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   node.gets(term, ANY_RANGE);
   const leader = leads(seen, term);
   if (leader === undefined) return;
-  if (leader.isVoid && (message.leaderCommit ?? 0) > leader.commitIndex) context.findings.allow('void-term', event);
+  if (leader.isVoid && (message.leaderCommit ?? 0) > leader.commitIndex) context.findings.allow('void-term');
   const listed = message.entries ?? message.lastEntries ?? [];
   const first = (lastIndexOf(message) ?? Number.NaN) - listed.length + 1;
   const contradiction = findSelfContradiction(context.observations, event);
@@ -47,7 +47,7 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   const known = points.filter(
     (point): point is KnownEntry => Number.isInteger(point.index) && point.term !== undefined,
   );
-  if (renewsTerm(seen, leader, first, listed)) context.findings.allow('own-term', event);
+  if (renewsTerm(seen, leader, first, listed)) context.findings.allow('own-term');
   const { log: before } = leader;
   if (!showsEntries(seen, leader, known)) return;
   // Record that the sender has these entries. It may have created some in an earlier term without ever sending them.
@@ -74,7 +74,7 @@ function renewsTerm(
   if (elected === undefined || !(first <= elected.last.index)) return false;
   return entries.slice(0, elected.last.index - first + 1).some(({ term: own, digest }, at) => {
     const had = (earlier: LeaderLog) => context.cluster.entryAt(first + at, earlier.term).digest?.value === digest;
-    return own === term && digest !== undefined && context.logs.before(term).some(had);
+    return own === term && context.logs.before(term)[digest === undefined ? 'every' : 'some'](had);
   });
 }
 

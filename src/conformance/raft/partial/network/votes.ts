@@ -127,7 +127,7 @@ function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean 
   const earlier = node.votes.get(term);
   node.votes.set(term, { candidate, process: node.process, line: event.line });
   context.findings.checked(rule);
-  if ((node.forgottenVotes.get(term) ?? candidate) !== candidate) context.findings.allow('forgotten-vote', event);
+  if ((node.forgottenVotes.get(term) ?? candidate) !== candidate) context.findings.allow('forgotten-vote');
   if (earlier === undefined || earlier.candidate === candidate) return true;
   const [first, second] = [earlier.candidate, candidate].map((id) => (id === node.id ? 'itself' : id));
   const did = `voted for ${first} and for ${second} in term ${term}`;
