@@ -21,6 +21,7 @@ import type { Identities } from '../core/ports/keys.js';
 import { AvoidedPlaces } from '../core/ports/places.js';
 import type { ProgramRunner } from '../core/ports/programs.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
+import type { RaftWire } from '../core/ports/steering.js';
 import type { SdkListener } from './assertions/messages.js';
 import type { CodeHashes } from './build/build.js';
 import type { DebugObserver } from './sim/cluster-internals.js';
@@ -91,6 +92,8 @@ export interface SimulatorSettings {
    */
   readonly onBusy: () => void;
   readonly onlooker: DebugObserver | undefined;
+  /** Only in a run with steps in Raft's words. */
+  readonly raftWire: RaftWire | undefined;
 }
 
 /** What the nodes do during the run. These have no defaults, so that a backend watches only what is wanted. */
@@ -174,6 +177,7 @@ const DEFAULTS: Settings = {
   avoided: new AvoidedPlaces(),
   onBusy: () => {},
   onlooker: undefined,
+  raftWire: undefined,
 };
 
 export function resolveClusterOptions(given: ClusterOptions): ResolvedClusterOptions {

@@ -16,12 +16,13 @@ let programs: typeof import('./hosting/programs.js') | undefined;
 /** The simulator with every kind of guest. Their code is loaded only when a system needs it. */
 export const simBackend: Backend = simulator({
   async abilities(system, wanted, systemOptions): Promise<Abilities> {
-    const { image } = nodeTraitsOf(system);
+    const { image, program } = nodeTraitsOf(system);
     connections ??= await import('./clients/opens-connections.js');
     const options = systemOptions ?? system.options.safeParse({}).data;
     const opens = system.programOfClient !== undefined || (await connections.opensConnections(system, options));
+    const hasRaftMessages = !!program || (options !== undefined && !!system.peerMessages?.(options as never));
     if (image) {
-      const abilities = abilitiesFor(system, { hasThreads: true, opensConnections: opens, wanted });
+      const abilities = abilitiesFor(system, { hasThreads: true, opensConnections: opens, hasRaftMessages, wanted });
       if (!wanted?.includes('upgrade') || options === undefined) return abilities;
       const reason = await (await import('./image/roots.js')).whyNoOtherVersion(system, image, options);
       return reason === undefined ? abilities : { ...abilities, upgrade: { able: false, reason } };
@@ -31,6 +32,7 @@ export const simBackend: Backend = simulator({
       hasThreads: programs.mayHaveThreads(system, systemOptions),
       lacksTcp: programs.lacksTcp(system, systemOptions),
       opensConnections: opens,
+      hasRaftMessages,
     });
   },
 

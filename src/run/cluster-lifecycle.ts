@@ -111,7 +111,15 @@ function faultSettings(run: RunContext): FaultSettings {
   };
 }
 
-function simulatorSettings({ plan, environment, cutOff, progress, commands, avoided }: RunContext): SimulatorSettings {
+function simulatorSettings({
+  plan,
+  environment,
+  cutOff,
+  progress,
+  commands,
+  avoided,
+  raftWire,
+}: RunContext): SimulatorSettings {
   const { options } = plan;
   return {
     isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
@@ -124,6 +132,7 @@ function simulatorSettings({ plan, environment, cutOff, progress, commands, avoi
     seesFunctions: awaitsFunctions(plan) || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
     awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],
     onlooker: environment.onlooker,
+    raftWire,
     onBusy: () => {
       cutOff.look();
       progress.reportIfDue();

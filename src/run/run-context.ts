@@ -14,6 +14,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
 import { AvoidedPlaces } from '../core/ports/places.js';
+import { isSteered } from '../core/ports/steering.js';
 import { RunWriter } from '../results/run-writer.js';
 import { asWriteError, type RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
@@ -29,6 +30,7 @@ import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { createWorkloadAndCheckers, quorumForCounts } from './judge/run-checkers.js';
 import { omissionsOf } from './plan/omissions.js';
 import type { RunPlan } from './plan/plan-run.js';
+import { scheduledFaults } from './plan/plan-schedule.js';
 import { PluginErrorWatch } from './plugin-watch.js';
 import { ProgressReporter } from './record/progress.js';
 import { recordedError } from './record/recorded-error.js';
@@ -37,6 +39,7 @@ import { createFolder } from './record/run-folder.js';
 import { harnessFacts } from './record/versions.js';
 import { LivenessLog } from './rest/liveness-log.js';
 import { RunLimiter } from './run-limiter.js';
+import { GroupWire } from './steps/cluster-view.js';
 
 /** What the steps and the features of one run share. It knows no feature: those add themselves to `hooks`. */
 export class RunContext {
@@ -57,6 +60,8 @@ export class RunContext {
   readonly faulty: FaultyNodes;
   readonly members: MemberChangeTracker;
   readonly voters = new VoterTimeline();
+  /** Only in a run with steps in Raft's words. */
+  readonly raftWire: GroupWire | undefined;
   /** Only if all names in the run's schedule stand for roles. */
   readonly roles: NodeMapping | undefined;
 
@@ -108,6 +113,8 @@ export class RunContext {
     this.faulty = new FaultyNodes(plan);
     this.members = new MemberChangeTracker(options.nodes, system);
     this.roles = options.schedule?.firstLeader === undefined ? undefined : new NodeMapping();
+    const hasSteps = plan.nemeses.some(({ nemesis }) => nemesis.script) || scheduledFaults(options).some(isSteered);
+    this.raftWire = hasSteps ? new GroupWire() : undefined;
     this.random = new Random(options.seed);
     const { workload, checkers, crashes, liveness, commands } = createWorkloadAndCheckers(
       plan,

@@ -84,6 +84,7 @@ export default defineSystem({
   defaultNodes: 5,
   node: {
     kind: 'hosted',
+    speaksRaft: true,
     create({ id, nodes, random, options: given, runHas }) {
       const { mutant, retries: _retries, roaming: _roaming, lateDuplicates: _late, ...chosen } = options.parse(given);
       const patch = patchOf(RAFT_MUTANTS, mutant);

@@ -12,6 +12,8 @@ interface Known {
   readonly opensConnections?: boolean;
   /** Whether the nodes only exchange messages through Assay. Default: true for hosted nodes. */
   readonly lacksTcp?: boolean;
+  /** Whether Assay may be able to read Raft's messages between the guests. */
+  readonly hasRaftMessages?: boolean;
   /** The kinds of fault that the run injects. */
   readonly wanted?: readonly FaultKind[] | undefined;
 }
@@ -19,7 +21,7 @@ interface Known {
 /** The faults that the simulator can inject into a system. */
 export function abilitiesFor(
   system: System,
-  { hasThreads, opensConnections, lacksTcp, wanted }: Known = {},
+  { hasThreads, opensConnections, lacksTcp, hasRaftMessages, wanted }: Known = {},
 ): Abilities {
   const { hosted, program, guest, image } = nodeTraitsOf(system);
   const server = program ?? guest ?? image;
@@ -33,7 +35,7 @@ export function abilitiesFor(
         )
       : { able: true, onlyCopies: true };
   return {
-    cut: CAN_INJECT,
+    cut: (hosted?.speaksRaft ?? hasRaftMessages) ? { able: true, steers: true } : CAN_INJECT,
     kill: CAN_INJECT,
     pause: hasThreads ? { able: true, ofThreads: true } : CAN_INJECT,
     power: CAN_INJECT,

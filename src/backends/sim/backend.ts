@@ -18,6 +18,7 @@ import { abilitiesFor } from './abilities.js';
 import { HarnessClock } from './clocks.js';
 import { SimFaults } from './faults/faults.js';
 import { hostedNodes } from './hosted-nodes.js';
+import { MessageGate } from './message-gate.js';
 import type { SimNode } from './node.js';
 import { SimRequests } from './requests.js';
 import type { SimContext, SimNodeSet } from './sim-context.js';
@@ -121,6 +122,7 @@ class SimCluster implements Cluster {
     const { nodes, random } = options;
     this.world = new World(options.onBusy, options.isLean, options.onlooker);
     const { world, simNodes, address } = this;
+    world.gate = options.raftWire && new MessageGate(world, options.raftWire);
     const network = new LinkNetwork(world, nodes, random.fork('network'), MEAN_DELAY_US);
     const clock = new HarnessClock(world);
     const population = populate({ world, clock, network, address, options });

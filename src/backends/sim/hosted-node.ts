@@ -3,6 +3,7 @@ import type { Host, HostRequest, Respond } from '../../consensus/node/host.js';
 import { WAL_FILE } from '../../consensus/node/wal.js';
 import type { Protocol } from '../../core/contracts/protocol.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
+import type { PartialMessage } from '../../core/history/raft/schema.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { TraceStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -10,7 +11,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { asError, tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Link, PowerDamage } from '../../core/ports/faults.js';
 import type { Network } from '../../core/ports/network.js';
-import { type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
+import { CallbackPacket, type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { FlippedBit } from './files/file.js';
 import { HostedNodeDisk } from './files/host-disk.js';
 import { WriteFailure } from './files/write-failure.js';
@@ -183,7 +184,17 @@ export class HostedSimNode extends SimNode {
         this.events.send?.(route.link.link, message);
         const { link } = route;
         const onArrival = this.world.wiretap?.({ ...link.link, link }, { kind: 'message', content: message });
-        link.transmit(new Message(route, message, onArrival));
+        const packet = new Message(route, message, onArrival);
+        const { gate } = this.world;
+        gate?.wire.note(message as PartialMessage);
+        link.transmit(
+          gate
+            ? new CallbackPacket(
+                link,
+                gate.guarding(link.link, () => packet.arrive()),
+              )
+            : packet,
+        );
       },
       onReceive: (receive) => {
         this.receive = receive;
@@ -214,9 +225,11 @@ class Message extends Packet {
     super(route.link);
   }
 
-  protected arrive(): void {
+  /** Returns whether the receiver is up. */
+  arrive(): boolean {
     this.onArrival?.(this.route.to.alive);
     this.route.to.deliver(this);
+    return this.route.to.alive;
   }
 
   handle(): void {

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
 import type { PowerFailureLosses } from './files/file-system.js';
+import type { MessageGate } from './message-gate.js';
 import type { Wiretap } from './wiretap.js';
 
 /**
@@ -56,6 +57,8 @@ export class World implements Scheduler {
   startMs = DEFAULT_START_DATE_MS;
   readonly queue = new EventQueue();
   wiretap: Wiretap | undefined;
+  /** Only in a run with steps in Raft's words. */
+  gate: MessageGate | undefined;
   /** Whether {@link runAlone} has taken over. The harness's timers then never fire. */
   isAlone = false;
   /** How many sleeps and requests the harness is waiting for. Only an event can resolve these promises. */

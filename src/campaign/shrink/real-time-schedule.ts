@@ -1,6 +1,7 @@
 import type { Abilities } from '../../core/contracts/system.js';
 import { breaksConnectionsEarly, type Fault } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
+import { canSteer, isSteered, NO_STEERING_REASON } from '../../core/ports/steering.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
@@ -66,5 +67,6 @@ export async function realTimeScheduleFor(
 function whyNot(fault: Fault, abilities: Abilities): string | undefined {
   const ability = abilities[fault.kind];
   if (!ability.able) return ability.reason.replace(/\.? Try --backend sim$/, '');
+  if (isSteered(fault) && !canSteer(abilities)) return NO_STEERING_REASON;
   return fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities) ? NO_THREADS_REASON : undefined;
 }

@@ -138,6 +138,11 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    */
   upgradesTo?(options: z.output<Schema>): Readonly<Record<string, string>>;
   /**
+   * Steps in Raft's words, as for `raftSteps`, and how reports call them. The runner plays them once, and never calls `next`.
+   * Campaigns do not draw such a nemesis by themselves. Absent: the nemesis has rounds.
+   */
+  script?(options: z.output<Schema>): { readonly text: string; readonly name?: string | undefined };
+  /**
    * The next round. Return undefined if no fault makes sense at the moment, for example because all nodes are down: the
    * runner asks again later.
    */

@@ -4,6 +4,7 @@ import type { Clock } from '../ports/clock.js';
 import type { Link } from '../ports/faults.js';
 import type { ProbeResult } from '../ports/probe.js';
 import type { Requests } from '../ports/requests.js';
+import type { RaftWire } from '../ports/steering.js';
 import type { CheckResult } from './checker.js';
 import type { GracefulStop } from './graceful-stop.js';
 import type { VotersAt } from './member-changes.js';
@@ -119,6 +120,8 @@ export interface Wires {
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** Which nodes vote, as far as Assay's own changes of members tell. */
   readonly votersAt?: VotersAt | undefined;
+  /** In a run with steps in Raft's words: takes each message of Raft just before it is carried. */
+  readonly raftWire?: Pick<RaftWire, 'note'> | undefined;
   /** Absent if the backend has no twins. */
   readonly sides?: TwinSides;
   /** Adds a line to a file in the run's folder. Does nothing if the run is not saved. */

@@ -103,6 +103,8 @@ export interface HostedNode {
    * traitors, the simulator then uses much faster simulated signatures. Default: false.
    */
   readonly hidesSignatures?: boolean;
+  /** Whether the nodes' messages are those of Raft's trace format, so that steps in Raft's words work. Default: false. */
+  readonly speaksRaft?: boolean;
   /** Whether nodes can become traitors, which needs {@link Protocol.turn}. Default: false. */
   readonly corruptible?: boolean;
   /** Must be a pure function of its arguments. */

@@ -1,6 +1,7 @@
 import type { NodeId } from '../kernel/ids.js';
 import type { TargetLosses } from './disk-loss.js';
 import type { ChangeStage } from './membership.js';
+import type { MessagePattern } from './message-patterns.js';
 import type { ProbeResult } from './probe.js';
 import type { ByzantineFault, TraitorPlan } from './traitors.js';
 
@@ -8,6 +9,15 @@ import type { ByzantineFault, TraitorPlan } from './traitors.js';
 export interface Link {
   readonly from: NodeId;
   readonly to: NodeId;
+}
+
+/** What a link of a step does with Raft's messages. The others wait, in the order of their connection. */
+export interface SteeredLink extends Link {
+  readonly passes?: readonly MessagePattern[] | undefined;
+  /** These neither pass nor are lost. */
+  readonly holds?: readonly MessagePattern[] | undefined;
+  /** Whether the other messages are lost instead of waiting. That resets their connection. */
+  readonly loses?: boolean | undefined;
 }
 
 /**
@@ -46,8 +56,16 @@ export type Fault =
   /**
    * No message passes these links. With `breaksAfterMs`, a connection over them that has stalled for so long times out at
    * its next retransmission, as with a low `tcp_retries2`.
+   *
+   * With `step`, the cut belongs to that step in Raft's words. Connections stay up, and each link says which messages pass.
+   * The backend's {@link FaultSupport} must have `steers` for that.
    */
-  | { readonly kind: 'cut'; readonly links: readonly Link[]; readonly breaksAfterMs?: number | undefined }
+  | {
+      readonly kind: 'cut';
+      readonly links: readonly SteeredLink[];
+      readonly breaksAfterMs?: number | undefined;
+      readonly step?: string | undefined;
+    }
   /**
    * SIGKILL: memory is lost, written bytes survive. The undo restarts the node.
    *
@@ -161,6 +179,8 @@ export interface InjectedFault {
 export type FaultSupport =
   | {
       readonly able: true;
+      /** For `cut`: whether it can let chosen messages of Raft pass. */
+      readonly steers?: boolean;
       /** For `pause`: whether the backend can stop a single thread. */
       readonly ofThreads?: boolean;
       /** For `byzantine`: whether traitors have the behaviours in `COPIES`, and no scripted lies. */

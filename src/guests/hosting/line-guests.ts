@@ -73,6 +73,7 @@ export class LineGuests implements GuestRole {
       carry: (link, parcel) => this.carry(link, parcel),
       mayHaveFailedWrite: options.mayHaveFailedWrite,
       votersAt: options.votersAt,
+      raftWire: options.raftWire,
       sides: context.tcp.twins.sides,
       save: (file, line) => {
         this.saved.add(file, line);
@@ -174,10 +175,12 @@ export class LineGuests implements GuestRole {
       this.isDelivering = true;
       parcel.arrive();
       this.isDelivering = false;
+      return nodes.get(to)?.alive === true;
     };
+    const guarded = world.gate?.guarding(link.link, arrive) ?? arrive;
     const transmit = () => {
       onArrival = world.wiretap?.({ from, to, link }, { kind: 'message', content: parcel.content });
-      link.transmit(new CallbackPacket(link, arrive));
+      link.transmit(new CallbackPacket(link, guarded));
     };
     world.at(world.nowUs + parcel.latencyUs, { happen: transmit });
   }

@@ -4,6 +4,7 @@ import { MARK_REASONS } from '../../core/contracts/marks.js';
 import { PLACE_PATTERN, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
+import { caseResultSchema } from './cases.js';
 import { fileOperationsSchema } from './file-operations.js';
 import { judgedPropertySchema } from './properties.js';
 import { scheduleSchema } from './schedule.js';
@@ -367,6 +368,8 @@ export const runRecordSchema = z.object({
   wallMs: z.number(),
   /** When each episode began. Absent in a run without episodes, and in runs of older releases. */
   episodeStartsUs: z.array(z.number()).optional(),
+  /** The scripts in Raft's words that it has played to their end, or up to its first violation. */
+  cases: z.array(caseResultSchema).optional(),
   verdict: verdictSchema,
   /** The reasons for the verdict, one sentence per item. */
   narrative: z.array(z.string()),

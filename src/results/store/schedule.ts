@@ -3,11 +3,37 @@ import type { Value } from '../../core/history/events.js';
 import { METADATA_STEPS } from '../../core/ports/disk-loss.js';
 import { DISK_ERRORS, type Fault, LOSE_ALL_UNSYNCED, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
 import { CHANGE_STAGES } from '../../core/ports/membership.js';
+import { MESSAGE_KINDS } from '../../core/ports/message-patterns.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { setupSchema } from './setup.js';
 
 const nodes = z.array(z.string()).min(1).readonly();
 const links = z.array(z.strictObject({ from: z.string(), to: z.string() })).readonly();
+const whole = z.number().int().optional();
+const patterns = z
+  .array(
+    z.strictObject({
+      kind: z.enum(MESSAGE_KINDS).optional(),
+      term: whole,
+      belowTerm: whole,
+      minIndex: whole,
+      maxIndex: whole,
+      granted: z.boolean().optional(),
+    }),
+  )
+  .readonly()
+  .optional();
+const cutLinks = z
+  .array(
+    z.strictObject({
+      from: z.string(),
+      to: z.string(),
+      passes: patterns,
+      holds: patterns,
+      loses: z.boolean().optional(),
+    }),
+  )
+  .readonly();
 const probability = z.number().min(0).max(1);
 const milliseconds = z.number().nonnegative();
 const nth = z.number().int().min(1);
@@ -48,7 +74,12 @@ export const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('maintenance'), nodes, action: z.string() }),
   z.object({ kind: z.literal('upgrade'), nodes, options: z.record(z.string(), z.unknown()) }),
   z.object({ kind: z.literal('byzantine'), nodes, behaviour: z.enum(TREASONS), against: z.array(z.string()) }),
-  z.object({ kind: z.literal('cut'), links, breaksAfterMs: milliseconds.optional() }),
+  z.object({
+    kind: z.literal('cut'),
+    links: cutLinks,
+    breaksAfterMs: milliseconds.optional(),
+    step: z.string().optional(),
+  }),
   z.object({ kind: z.literal('delay'), links, meanMs: milliseconds, jitterMs: milliseconds }),
   z.object({ kind: z.enum(['loss', 'duplicate']), links, probability }),
   z.object({ kind: z.literal('reorder'), links, probability, byMs: milliseconds }),

@@ -10,6 +10,7 @@ import { isFileOperation } from '../../core/ports/file-operations.js';
 import { parseLockName } from '../../core/ports/function-names.js';
 import { describeFunctionEntry, shortName } from '../../core/ports/functions.js';
 import { type ProbeResult, stopSignalsIn } from '../../core/ports/probe.js';
+import { isSteered } from '../../core/ports/steering.js';
 import { compareNodeNames, partitionSidesOf } from '../words/describe-fault.js';
 import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
 import { twinEvents } from './twin-events.js';
@@ -23,6 +24,7 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
   const others = faults.flatMap((event) => {
     const { fault, probe, timeUs, beganUs = timeUs } = event;
     if (twins.length > 0 && fault.kind === 'byzantine' && fault.behaviour === 'twin') return probe.hits ?? [];
+    if (isSteered(fault)) return stepEvents(event, faults);
     // Such a fault is told by what it has hit, unless the run ended before its heal.
     if (hasTrait(fault.kind, 'strikes-once')) {
       if (event.phase === 'heal') return probe.hits ?? [];
@@ -37,6 +39,22 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
       : [...breaks, { timeUs: beganUs, text: text + damage + caveat }, ...forcedEnds(event)];
   });
   return [...twinEvents(twins), ...others];
+}
+
+/** One step in Raft's words may have several cuts, each of which begins before the last one ends. */
+function stepEvents({ id, phase, fault, timeUs }: FaultEvent, all: readonly FaultEvent[]): StoryEvent[] {
+  const cuts = all.filter((each) => isSteered(each.fault));
+  const earlier = cuts.slice(
+    0,
+    cuts.findIndex((each) => each.id === id && each.phase === phase),
+  );
+  const others = earlier.filter(
+    (each) => each.id !== id && !earlier.some((end) => end.id === each.id && end.phase === 'heal'),
+  );
+  if (phase === 'heal')
+    return others.length > 0 ? [] : [{ timeUs, text: 'all messages pass again, also the late ones' }];
+  const stepOf = (each: Fault | undefined) => (each && isSteered(each) ? each.step : undefined);
+  return stepOf(others.at(-1)?.fault) === stepOf(fault) ? [] : [{ timeUs, text: `step "${stepOf(fault)}"` }];
 }
 
 function forcedEnds({ fault, probe: { forced }, timeUs }: FaultEvent): StoryEvent[] {

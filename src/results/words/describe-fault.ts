@@ -50,6 +50,7 @@ export function describeFault(fault: Fault, copied?: ReadonlySet<string>): strin
     case 'late-requests':
       return `${fault.nodes.join(' ')}: ${percent(fault.probability)} by ${fault.byMs} ms`;
     case 'cut':
+      if (fault.step !== undefined) return `for the step "${fault.step}"`;
       return `${describeLinks(fault.links)}${fault.breaksAfterMs === undefined ? '' : `, with early breaks after ${fault.breaksAfterMs} ms`}`;
     case 'delay':
       return `${describeLinks(fault.links)}: ${fault.meanMs} ± ${fault.jitterMs} ms`;

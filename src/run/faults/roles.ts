@@ -1,5 +1,6 @@
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Fault } from '../../core/ports/faults.js';
+import { isSteered } from '../../core/ports/steering.js';
 
 /**
  * The same fault on other nodes. A node for which `rename` returns no name is dropped. Undefined if the fault then hits
@@ -8,8 +9,10 @@ import type { Fault } from '../../core/ports/faults.js';
 export function faultOnOtherNodes(fault: Fault, rename: (node: NodeId) => readonly NodeId[]): Fault | undefined {
   if ('links' in fault) {
     const links = fault.links.flatMap((link) =>
-      rename(link.from).flatMap((from) => rename(link.to).map((to) => ({ from, to }))),
+      rename(link.from).flatMap((from) => rename(link.to).map((to) => ({ ...link, from, to }))),
     );
+    if (links.length > 0 && isSteered(fault))
+      return { ...fault, links, step: fault.step.replace(/\bn\d+\b/g, (node) => rename(node)[0] ?? 'a removed node') };
     return links.length > 0 ? { ...fault, links } : undefined;
   }
   const nodes = fault.nodes.flatMap(rename);

@@ -12,6 +12,7 @@ import type { PausedEntry } from '../../core/ports/functions.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
 import type { SurvivingLeader } from '../audit/successors.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import type { ScriptPlayer } from '../steps/player.js';
 import { type EntryWaiter, FILE_WAIT_MS } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import { drawEpisode, faultDurationMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
@@ -21,6 +22,8 @@ interface ScenarioContext {
   readonly nodes: readonly NodeId[];
   readonly random: Random;
   readonly aim: EntryWaiter;
+  /** Undefined unless a step is a script in Raft's words. */
+  readonly scripts?: ScriptPlayer | undefined;
   /** The nodes that report that they lead, the one with the highest term first. */
   readonly leaders: () => readonly NodeId[];
   /** The one of these nodes that has reported since this time that it leads, in the highest term. */
@@ -126,12 +129,14 @@ export class ScenarioPlayer {
       }
       // An episode begins with a cluster that serves.
       const isServing = number === 0 && episode !== undefined;
-      if (!isServing && !(await this.untilServed())) {
+      // A script waits for that by itself, with operations of its own.
+      const isScript = scenario[0]?.nemesis.script !== undefined;
+      if (!isServing && !isScript && !(await this.untilServed())) {
         if (!signal.aborted) note('the cluster serves no update, so the remaining scripted scenarios are left out');
         return;
       }
-      await sleep(clock, usFromMs(scenario[0]?.intervalMs ?? 0));
-      if (!leaderless) await this.until(() => leaders().length === 1, SETTLE_MS);
+      if (!isScript) await sleep(clock, usFromMs(scenario[0]?.intervalMs ?? 0));
+      if (!leaderless && !isScript) await this.until(() => leaders().length === 1, SETTLE_MS);
       const [wanted = turns[number % turns.length] as NodeId] = leaders();
       const kinds = scenario.flatMap((step) => step.kinds);
       const victim = this.injector.faulty.victimFor(kinds, wanted);
@@ -170,6 +175,11 @@ export class ScenarioPlayer {
         }
         if (step.victim) victim = victims[step.victim - 1] ?? victim;
         this.progress.begun++;
+        const script = step.nemesis.script?.(step.options);
+        if (script) {
+          await this.context.scripts?.play(script.text, script.name, step.kinds);
+          continue;
+        }
         const entered =
           step.at &&
           (await this.untilFileOperation(step, victim, random.fork(`file ${index}`), healed && { healed, played }));

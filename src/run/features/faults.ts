@@ -18,6 +18,7 @@ import type { Clients } from '../load/clients.js';
 import type { EpisodeLoad } from '../load/episode-load.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import type { ScriptPlayer } from '../steps/player.js';
 import type { Testbed } from '../testbed.js';
 import { endsAtStandstill } from './early-end.js';
 import type { ThreadPauses } from './thread-pauses.js';
@@ -26,6 +27,7 @@ import type { ThreadPauses } from './thread-pauses.js';
 interface Partners extends ThreadPauses {
   readonly faultLoad: LoadAroundFaults | undefined;
   readonly episodeLoad: EpisodeLoad | undefined;
+  readonly scripts: ScriptPlayer | undefined;
   readonly audit: DataLossCheck | undefined;
   readonly meetings: TwinClientGate | undefined;
   readonly watch: ScheduleWatch | undefined;
@@ -93,6 +95,7 @@ function addNemeses(
       ...context,
       random: random.fork('sequences'),
       aim: partners.aim,
+      scripts: partners.scripts,
       recoveryMs: plan.options.recoveryMs,
       startTimeoutMs: plan.options.startTimeoutMs,
       awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',

@@ -17,6 +17,7 @@ import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addFileOperations } from './file-operations.js';
 import { addPeerMessages } from './peer-messages.js';
+import { addRaftSteps } from './raft-steps.js';
 import { addElectionWatch, addRecoveryPolls, addStatusProbes, digestPollerOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
 import { addThreadPauses } from './thread-pauses.js';
@@ -72,6 +73,7 @@ export function addLoadFeatures(
   return addFaults(testbed, clients, {
     faultLoad,
     episodeLoad,
+    scripts: addRaftSteps(testbed, clients),
     meetings,
     audit,
     watch: observers.scheduleWatch,

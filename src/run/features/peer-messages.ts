@@ -46,6 +46,7 @@ export function addPeerMessages(run: RunContext): void {
     save: folder && ((file, line) => saved.add(file, line)),
     voters: given.voters,
     votersAt: run.voters.at,
+    raftWire: run.raftWire,
     cannotShow: given.cannotShow,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
     syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),

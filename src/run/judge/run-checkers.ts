@@ -92,7 +92,10 @@ export function createWorkloadAndCheckers(
       words: wordsOf(system, systemOptions),
       // Require only one successful operation from a schedule. It may have very few, and its run only has to show
       // whether it leads to a violation.
-      ...(options.schedule ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
+      // Nor more from scripts, whose results say what they have reached.
+      ...(options.schedule || plan.nemeses.some(({ nemesis }) => nemesis.script)
+        ? { minOk: 1 }
+        : { ratePerSecond: demandedRate(plan) }),
     }),
   ];
   return {
@@ -117,7 +120,9 @@ export function quorumForCounts({ system, systemOptions, options }: RunPlan): nu
  * the run has enough evidence. Nor need those with `cue=hold`, if threads are held: many programs never give that cue.
  */
 function dueNemeses({ nemeses, options }: RunPlan): RunPlan['nemeses'] {
-  return nemeses.filter(({ until, cue }) => until !== 'evidence' && !(cue === 'hold' && options.holdsThreads));
+  return nemeses.filter(
+    ({ nemesis, until, cue }) => !nemesis.script && until !== 'evidence' && !(cue === 'hold' && options.holdsThreads),
+  );
 }
 
 /**

@@ -128,6 +128,8 @@ export class ClientLoad {
   private pauses = 0;
   /** Only what all of these allow is invoked. */
   private readonly restrictions: LoadRestriction[] = [];
+  /** While set, only the operations of steps in Raft's words are invoked. */
+  private isReserved = false;
   private onAllIdle: (() => void) | undefined;
   /** Operations that were due but never invoked, because no process was free for {@link MAX_WAIT_US}. */
   dropped = 0;
@@ -171,6 +173,7 @@ export class ClientLoad {
 
   /** Makes one more operation due now, beside those of the schedule. */
   addOperation(): void {
+    if (this.isReserved) return;
     this.backlog.push({ dueUs: this.context.clock.nowUs() });
     this.startWaiting();
   }
@@ -179,8 +182,8 @@ export class ClientLoad {
    * Makes an operation due now: an aimed one, or one that the workload has not drawn. Resolves with its answer, or without
    * one if it is dropped. Call it from a timer of its own, because a schedule replays it from one.
    */
-  ask(request: Operation | TargetedOperation): Promise<Answer | undefined> {
-    if (!this.nextOperation) return Promise.resolve(undefined);
+  ask(request: Operation | TargetedOperation, isOfStep = false): Promise<Answer | undefined> {
+    if (!this.nextOperation || (this.isReserved && !isOfStep)) return Promise.resolve(undefined);
     return new Promise((done) => {
       this.backlog.push({ dueUs: this.context.clock.nowUs(), request, done });
       this.startWaiting();
@@ -200,6 +203,16 @@ export class ClientLoad {
       return await work();
     } finally {
       this.pauses--;
+    }
+  }
+
+  /** Invokes only what steps in Raft's words ask for until `work` has ended, because they need exact logs. */
+  async reservedFor<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.isReserved = true;
+    try {
+      return await this.pausedFor(work);
+    } finally {
+      this.isReserved = false;
     }
   }
 

@@ -4,7 +4,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 
 /** Asks for one of the workload's next operations, and sends it to a node. Only the workload knows which values are unused. */
 export interface TargetedOperation {
-  readonly node: NodeId;
+  /** Undefined: the client chooses. */
+  readonly node: NodeId | undefined;
   /** Whether it looks for an update. Default: false. */
   readonly isUpdate?: boolean;
   /** Whether to take this one. If not, the workload is told that it failed, and draws the next. */

@@ -183,7 +183,8 @@ type Timing = { readonly [Name in keyof RoundOptions]?: Exclude<RoundOptions[Nam
 
 function timingOf(nemesis: Nemesis, options: RoundOptions): Timing {
   const isSet = ([name, value]: [string, unknown]) => !hasOwn(nemesis, name) && value !== 'none' && value !== 0;
-  return Object.fromEntries(Object.entries(options).filter(isSet));
+  // A script is always a step, because it is played once.
+  return { ...(nemesis.script && { after: 'calm' }), ...Object.fromEntries(Object.entries(options).filter(isSet)) };
 }
 
 /** @throws AssayError `bad-option` if the run cannot restrict its load so */

@@ -5,6 +5,7 @@ import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { breaksConnectionsEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { MachineId } from '../../core/ports/programs.js';
+import { canSteer, isSteered, NO_STEERING_REASON } from '../../core/ports/steering.js';
 import { COPIES } from '../../core/ports/traitors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
@@ -74,6 +75,12 @@ export function requirePlayable(
         'Remove it.',
       );
     }
+    if (isSteered(fault) && !canSteer(abilities))
+      throw new AssayError(
+        'unsupported',
+        `backend ${backend} cannot inject ${which}: ${NO_STEERING_REASON}`,
+        'Use --backend sim.',
+      );
     if (fault.kind === 'maintenance' && !ability.actions?.includes(fault.action)) {
       const message = `${which} has the action "${fault.action}", which the adapter does not name`;
       throw new AssayError('bad-argument', message, didYouMean(fault.action, ability.actions ?? []));

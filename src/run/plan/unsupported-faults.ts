@@ -4,6 +4,7 @@ import type { Abilities, System } from '../../core/contracts/system.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { FAULT_KINDS, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
+import { canSteer, NO_STEERING_REASON } from '../../core/ports/steering.js';
 
 /** A kind of fault that a nemesis needs and the backend cannot inject. */
 export interface UnsupportedFault {
@@ -36,6 +37,10 @@ export function unsupportedFaults(
   // to test.
   if (nemesis.needsThreads && !hasThreads(abilities))
     return [{ kind: 'pause', reason: NO_THREADS_REASON, isPointless: true }];
+  if (nemesis.script && abilities.cut.able && !canSteer(abilities))
+    return nemesis
+      .needs(options)
+      .map((kind) => ({ kind, reason: NO_STEERING_REASON, ...(kind !== 'cut' && { isPointless: true }) }));
   const isPointless = essential !== undefined && !abilities[essential].able;
   return nemesis.needs(options, abilities).flatMap((kind) => {
     const ability = abilities[kind];

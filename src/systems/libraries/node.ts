@@ -62,7 +62,7 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
       connect(wires) {
         // The library's own transport bypasses the exchange. The adapter's `peerMessages` reads it.
         if (Object(options).transport === 'tcp') return new LibraryExchange(wires, speech, []);
-        const { nodes, workload, mayHaveFailedWrite, votersAt } = wires;
+        const { nodes, workload, mayHaveFailedWrite, votersAt, raftWire } = wires;
         const [save, implied] = [wires.save.bind(wires), impliedSteps(nodes)];
         const judge = raftObserver({
           nodes,
@@ -71,6 +71,7 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
           implied,
           mayHaveFailedWrite,
           votersAt,
+          raftWire,
           mapping: MAPPING,
           durable: true,
         });

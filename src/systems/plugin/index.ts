@@ -38,6 +38,14 @@ export { RAFT_MESSAGES } from '../../core/contracts/program.js';
 export { VERSION } from '../../core/contracts/program-options.js';
 export type { JudgedProperty, Property } from '../../core/contracts/property.js';
 export type * from '../../core/contracts/protocol.js';
+export {
+  BY_LOT,
+  faultsOfScript,
+  parseScripts,
+  RAFT_STEPS,
+  raftSteps,
+  type ScriptSettings,
+} from '../../core/contracts/raft-steps.js';
 export * from '../../core/contracts/scenario.js';
 export * from '../../core/contracts/scenario-steps.js';
 export type * from '../../core/contracts/server-logs.js';

@@ -4,9 +4,10 @@ import type { Observer } from '../maelstrom/observer.js';
 import { type NameMapping, TUTORIAL_MAPPING } from './mapping.js';
 import { MessageCheck } from './message-check.js';
 import type { TraceSettings } from './message-trace.js';
+import { SteeredMessages } from './steered-messages.js';
 import type { Written } from './traffic.js';
 
-export interface RaftContext extends TraceSettings, Pick<Wires, 'votersAt'> {
+export interface RaftContext extends TraceSettings, Pick<Wires, 'votersAt' | 'raftWire'> {
   /**
    * `auto` uses the mapping of Maelstrom's tutorial if the messages match it. In that mode, only a broken safety
    * property makes the run invalid.
@@ -30,6 +31,7 @@ export function raftObserver(context: RaftContext): Observer {
 class RaftObserver implements Observer {
   private readonly nodes: ReadonlySet<NodeId>;
   private readonly check: MessageCheck;
+  private readonly steered = new SteeredMessages();
   private readonly underWay = new WeakMap<Body, Written>();
 
   constructor(private readonly context: RaftContext) {
@@ -59,6 +61,7 @@ class RaftObserver implements Observer {
       const written: Written = { kind: 'written', timeUs, link, envelope, members, readings: [] };
       this.underWay.set(body, written);
       check.observe(written, sizeOf(body));
+      if (context.raftWire) this.steered.note(written, check.plain.names, context.raftWire);
     }
     for (const step of context.implied?.(envelope) ?? [])
       check.observe({ kind: 'step', timeUs, node: nodes.has(writer) ? writer : dest, step });

@@ -1,4 +1,13 @@
-import type { CheckResult, ConnectionEnd, ConnectionReader, DecodedMessage, Link, Micros, NodeId } from 'assay/plugin';
+import type {
+  CheckResult,
+  ConnectionEnd,
+  ConnectionReader,
+  DecodedMessage,
+  Link,
+  Micros,
+  NodeId,
+  Wires,
+} from 'assay/plugin';
 import { count, enumerated, messageOf, type PartialMessage, type PeerConnection, showTime } from 'assay/plugin';
 import type { VotersAt } from '../../core/contracts/member-changes.js';
 import type { PeerDecoder, PeerTraffic } from '../../core/contracts/peer-messages.js';
@@ -6,13 +15,14 @@ import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import type { Doubt } from './doubts.js';
 import { type CheckSettings, MessageCheck } from './message-check.js';
+import { SteeredMessages } from './steered-messages.js';
 import type { Written } from './traffic.js';
 
 /** The most unanswered requests that are remembered for one end of a connection. */
 const MOST_REQUESTS = 4096;
 const NUMBERS = ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit', 'matchIndex', 'lastLogIndex', 'lastLogTerm'];
 
-export interface ReaderSettings extends Omit<CheckSettings, 'ofServers'> {
+export interface ReaderSettings extends Omit<CheckSettings, 'ofServers'>, Pick<Wires, 'raftWire'> {
   readonly decoder: PeerDecoder;
   /** The ports whose connections are read. Empty: all. */
   readonly ports: readonly number[];
@@ -44,6 +54,7 @@ type OpenConnection = Record<ConnectionEnd, Outgoing> & { read?: ConnectionReade
 export class PeerReader {
   private readonly connections = new WeakMap<PeerConnection, OpenConnection>();
   private readonly check: MessageCheck;
+  private readonly steered = new SteeredMessages();
   private messages = 0;
   private bytes = 0;
   /** Nothing is checked after it, because any missed message could explain what follows. It continues "Not checked: ". */
@@ -142,6 +153,7 @@ export class PeerReader {
       own.inFlight.push({ after, written });
       const [sent] = written.readings;
       if (sent) settings.onMessage?.(timeUs, link, sent.message);
+      if (settings.raftWire) this.steered.note(written, check.plain.names, settings.raftWire);
     }
     if (messages.length > 0) own.readBytes = own.bytes;
   }

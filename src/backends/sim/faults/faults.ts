@@ -5,6 +5,7 @@ import { usFromMs } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
 import type { TargetLosses } from '../../../core/ports/disk-loss.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
+import { isSteered } from '../../../core/ports/steering.js';
 import { COPIES } from '../../../core/ports/traitors.js';
 import { type ActiveFault, activeFault } from '../../active-fault.js';
 import type { AskLeaderContext } from '../../ask-leader.js';
@@ -73,6 +74,10 @@ export class SimFaults implements Faults {
   private begin(fault: Fault, losses: TargetLosses | undefined): ActiveFault | Promise<ActiveFault> {
     const { machines, clock } = this;
     const { resets, twins } = this.population;
+    if (isSteered(fault)) {
+      invariant(machines.world.gate, () => "the simulator was not told to read Raft's messages");
+      return machines.world.gate.inject(fault);
+    }
     switch (fault.kind) {
       case 'kill':
         if (fault.graceMs !== undefined) return stopNodes(machines, fault.nodes, fault.graceMs);

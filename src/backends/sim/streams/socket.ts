@@ -32,6 +32,8 @@ export interface SocketHost {
    * @param bytes the data that it carries for the first time
    */
   transmit(segment: Segment, received: number, arrive: () => void, bytes?: Uint8Array): void;
+  /** Gets the data and the end of the stream before the process does, and calls `pass` for each in its turn. */
+  readonly screen?: ((payload: Uint8Array | 'end', pass: () => boolean) => void) | undefined;
   /** Called when this many more bytes have become readable. */
   readonly onReadable?: ((bytes: number) => void) | undefined;
   /** Says whether a fault breaks the connection at a write of this many bytes. */
@@ -378,15 +380,31 @@ export class Socket implements Stream, Sender {
         this.refuse();
         return;
       }
-      if (next === 'end') this.hasPeerEnded = true;
-      else if (next !== 'open') {
-        this.unread.push(next);
-        this.readableBytes += next.length;
-        this.place.onReadable?.(next.length);
-      }
-      this.owner.wake();
+      const payload = next;
+      if (payload === 'open' || !this.place.screen) this.offer(payload);
+      else this.place.screen(payload, () => this.offerLate(payload));
+      if (this.error && this.place.screen) return;
     }
     this.transmit({ kind: 'ack', next: this.received });
+  }
+
+  private offer(payload: Exclude<Payload, 'probe'>): void {
+    if (payload === 'end') this.hasPeerEnded = true;
+    else if (payload !== 'open') {
+      this.unread.push(payload);
+      this.readableBytes += payload.length;
+      this.place.onReadable?.(payload.length);
+    }
+    this.owner.wake();
+  }
+
+  /** Returns false if the connection has ended while the payload waited. */
+  private offerLate(payload: Uint8Array | 'end'): boolean {
+    if (this.error || this.place.power() !== 'on') return false;
+    const isRefused = this.refusesData && payload !== 'end';
+    if (isRefused) this.sever();
+    else this.offer(payload);
+    return !isRefused;
   }
 
   private refuse(): void {

@@ -11,6 +11,7 @@ import { CallbackPacket, type LinkNetwork, type NetworkLink } from '../../networ
 import type { OnArrival } from '../wiretap.js';
 import type { World } from '../world.js';
 import type { BackoffTracker } from './backoff-tracker.js';
+import { ConnectionScreen } from './connection-screen.js';
 import { LegacyRetransmission, STALL_TIMEOUTS_US } from './former-retransmission.js';
 import { CLIENTS_HOST, type Datagram, FIRST_EPHEMERAL_PORT, TcpHost } from './host.js';
 import { PeerTap } from './peer-tap.js';
@@ -44,6 +45,8 @@ interface Connection {
   readonly traffic: ConnectionTraffic;
   /** Only between two nodes. */
   readonly peers: PeerConnection | undefined;
+  /** Only between two nodes of a run with steps in Raft's words. */
+  readonly screen: ConnectionScreen | undefined;
 }
 
 /** The addresses of the nodes' machines, of the clients' machine and of the companions, by name. */
@@ -195,7 +198,9 @@ export class TcpNetwork {
     const to = twins.reachedByConnection(from, meant, far.port);
     const arePeers = from !== to && this.nodes.includes(from.machine) && this.nodes.includes(to.machine);
     const peers = arePeers ? { opener: from.name, listener: to.name, port: far.port } : undefined;
-    const connection = { delayUs, traffic: new ConnectionTraffic(this.world.nowUs), peers };
+    const { gate, nowUs } = this.world;
+    const screen = peers && gate && new ConnectionScreen(gate);
+    const connection = { delayUs, traffic: new ConnectionTraffic(nowUs), peers, screen };
     const socket = this.socket(from, { to, near, far }, connection, true);
     socket.owner = owner;
     socket.connect(this.socket(to, { to: from, near: far, far: near }, connection, false), (accepted) => {
@@ -229,7 +234,7 @@ export class TcpNetwork {
     connection: Connection,
     isOpener: boolean,
   ): Socket {
-    const { delayUs, traffic, peers } = connection;
+    const { delayUs, traffic, peers, screen } = connection;
     const { world, stalls, onPeerTraffic } = this;
     const tap =
       peers && onPeerTraffic && new PeerTap(onPeerTraffic, peers, isOpener ? 'opener' : 'listener', () => host.sockets);
@@ -237,7 +242,7 @@ export class TcpNetwork {
     const patienceUs = this.random.pick(STALL_TIMEOUTS_US);
     const { outages, sockets } = host;
     const link = this.network.link(host.name, other.name);
-    return new Socket({
+    const socket: Socket = new Socket({
       world,
       local: near,
       remote: far,
@@ -256,12 +261,15 @@ export class TcpNetwork {
         if (bytes && other !== host && host.sockets === sockets) host.hasSent = true;
         if (bytes) this.overhear(host, other, bytes);
         if (bytes) tap?.written(bytes);
+        if (bytes) screen?.written({ from: host.name, to: other.name }, bytes);
         this.carry(link, delayUs, tapped(arrive, other, onArrival), bytes);
       },
+      screen: screen?.forEnd({ from: other.name, to: host.name }, () => socket.sever()),
       onReadable: tap && ((bytes) => tap.delivered(bytes)),
       beforeWrite: (bytes) => link && this.resets.beforeWrite(traffic, link.link, bytes),
       power: () => (host.hasPower ? (host.outages === outages ? 'on' : 'forgot') : 'off'),
     });
+    return socket;
   }
 }
 

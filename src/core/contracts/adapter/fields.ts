@@ -370,6 +370,7 @@ export const NODE_FIELDS: Readonly<Record<System['node']['kind'], FieldRules>> =
     create: CODE,
     keys: value(FLAG),
     hidesSignatures: value(FLAG),
+    speaksRaft: value(FLAG),
     corruptible: value(FLAG),
   } satisfies Record<keyof HostedNode, FieldRule>,
   program: {

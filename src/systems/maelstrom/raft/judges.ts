@@ -23,12 +23,12 @@ export function raftJudges(
         ? TUTORIAL_MAPPING
         : parseMapping(readText(option), option);
   return (wires) => {
-    const { nodes, workload, mayHaveFailedWrite, votersAt } = wires;
+    const { nodes, workload, mayHaveFailedWrite, votersAt, raftWire } = wires;
     const save: Wires['save'] = (file, line) => wires.save(file, line);
     const ofMessages =
       mapping === 'none'
         ? []
-        : [raftObserver({ nodes, mapping, save, durable, workload, mayHaveFailedWrite, votersAt })];
+        : [raftObserver({ nodes, mapping, save, durable, workload, mayHaveFailedWrite, votersAt, raftWire })];
     return [...ofMessages, new StdoutStepChecker(nodes, save, durable)];
   };
 }

@@ -1,0 +1,33 @@
+import { BY_LOT, defineNemesis, type FaultKind, faultsOfScript, parseScripts, RAFT_STEPS, z } from 'assay/plugin';
+
+const OTHER_FAULTS = /^(none|(kill|power|pause|remove-member)(\+(?=.)|$))+$/;
+
+export default defineNemesis({
+  name: RAFT_STEPS,
+  description: 'Leads a Raft cluster through steps such as "S2 is elected by S3", by choosing which messages arrive.',
+  options: z.object({
+    script: z
+      .string()
+      .default(BY_LOT)
+      .describe('the steps, separated by semicolons; by lot: about 25 elections with random steps between them'),
+    name: z.string().min(1).optional().describe('how reports call the script; default: its first step'),
+    faults: z
+      .string()
+      .regex(OTHER_FAULTS, 'must be none, or some of kill, power, pause and remove-member, joined by +')
+      .optional()
+      .describe('the faults that it may use beside cuts, such as kill+pause; default: those that the script names'),
+  }),
+  needs({ script, faults }) {
+    const ofWays = script === BY_LOT ? [[]] : parseScripts(script).map(faultsOfScript);
+    if (faults === undefined) return ['cut', ...new Set(ofWays.flat())];
+    const allowed = faults.split('+').filter((kind) => kind !== 'none') as FaultKind[];
+    const possible = ofWays.filter((kinds) => kinds.every((kind) => allowed.includes(kind)));
+    const used = script === BY_LOT ? allowed.filter((kind) => kind !== 'remove-member') : possible.flat();
+    const named = possible.length > 0 ? used : (ofWays[0] ?? []);
+    return ['cut', ...new Set([...named, ...allowed.filter((kind) => kind === 'pause')])];
+  },
+  essential: 'cut',
+  disturbsLeader: false,
+  script: ({ script, name }) => ({ text: script, name }),
+  next: () => undefined,
+});

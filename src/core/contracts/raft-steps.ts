@@ -1,0 +1,189 @@
+import { didYouMean } from '../kernel/did-you-mean.js';
+import { AssayError } from '../kernel/errors.js';
+import type { FaultKind } from '../ports/faults.js';
+import { type StepSettings, type Steps, step } from './scenario-steps.js';
+
+/** The nemesis that plays scripts. */
+export const RAFT_STEPS = 'raft-steps';
+
+/** The script whose steps are drawn while it is played. */
+export const BY_LOT = 'by lot';
+
+/** The sentences of a script. `NODE` and `OTHER` are roles such as `S1`, and `OTHERS` are roles joined by "and". */
+export const SENTENCES = {
+  timeOut: 'NODE times out',
+  reachTerm: 'NODE reaches the term of OTHER',
+  reachTermBefore: 'NODE reaches the term before that of OTHER',
+  elect: 'NODE is elected by OTHERS',
+  ask: 'NODE asks OTHERS for a vote',
+  askWithLongerLog: 'NODE asks OTHER for a vote with a longer log',
+  askInTerm: 'NODE asks OTHER for a vote in the term of RIVAL',
+  write: 'write COUNT at NODE',
+  replicate: 'NODE replicates to OTHERS',
+  replicateOld: 'NODE replicates old entries to OTHERS',
+  overwrite: 'NODE overwrites the log of OTHER',
+  reachOnce: 'NODE reaches OTHER once',
+  commit: 'NODE commits COUNT with OTHERS',
+  heartbeat: 'NODE sends a heartbeat',
+  snapshot: 'NODE sends a snapshot to OTHER',
+  read: 'read at NODE',
+  readWith: 'read at NODE with OTHERS',
+  holdPreVote: 'hold the pre-vote from NODE to OTHER',
+  holdRequest: 'hold the vote request from NODE to OTHER',
+  holdVote: 'hold the vote from NODE to OTHER',
+  holdEntry: 'hold a new entry from NODE to OTHER',
+  holdAcknowledgement: 'hold the acknowledgement from NODE to OTHER',
+  holdSnapshot: 'hold the snapshot from NODE to OTHER',
+  release: 'release',
+  releaseLate: 'release to a ROLE of a later term',
+  pause: 'NODE pauses',
+  resume: 'NODE resumes',
+  crash: 'NODE crashes',
+  losePower: 'NODE loses power',
+  restart: 'NODE restarts',
+  demote: 'NODE becomes a learner',
+  remove: 'NODE removes OTHER',
+} as const;
+
+export type Verb = keyof typeof SENTENCES;
+
+/** One sentence of a script. */
+export interface RaftStep {
+  readonly verb: Verb;
+  readonly text: string;
+  /** The roles that it names, in their order, counted from 0. */
+  readonly roles: readonly number[];
+  readonly count: number;
+  /** In `releaseLate`: what the receiver must be. */
+  readonly receiver: string | undefined;
+}
+
+/** One way into a situation. */
+export interface Script {
+  readonly steps: readonly RaftStep[];
+  /** The steps after "then", which would show the harm. A correct server may stop them at any point. */
+  readonly harm: readonly RaftStep[];
+}
+
+const MOST_ENTRIES = 1000;
+
+const PATTERNS = Object.entries(SENTENCES).map(([verb, sentence]) => {
+  const source = sentence
+    .replace('OTHERS', 'S[1-9](?: and S[1-9])*')
+    .replace(/NODE|OTHER|RIVAL/g, 'S[1-9]')
+    .replace('COUNT', '(?<count>[1-9]\\d*)')
+    .replace('ROLE', '(?<receiver>follower|candidate|leader)');
+  return { verb: verb as Verb, pattern: new RegExp(`^${source}$`, 'i') };
+});
+
+const FAULT_OF: Partial<Record<Verb, FaultKind>> = {
+  pause: 'pause',
+  crash: 'kill',
+  losePower: 'power',
+  demote: 'remove-member',
+  remove: 'remove-member',
+};
+
+/** @throws AssayError `bad-option` unless the text is one of {@link SENTENCES} */
+export function parseStep(text: string): RaftStep {
+  const wrong = (why: string, wayOut: string) => new AssayError('bad-option', `the step "${text}" ${why}`, wayOut);
+  const known = PATTERNS.find(({ pattern }) => pattern.test(text));
+  const roles = [...text.matchAll(/\bS(\d)\b/gi)].map(([, digit]) => Number(digit) - 1);
+  if (!known) {
+    const names = [...roles, 0, 1, 2].map((role) => `S${role + 1}`);
+    const examples = Object.values(SENTENCES).map((sentence) => {
+      let at = 0;
+      return sentence.replace(/NODE|OTHERS?|RIVAL/g, () => names[at++] as string).replace('COUNT', '1');
+    });
+    const [guess] = /^Did you mean.*?\?/.exec(didYouMean(text, examples)) ?? [];
+    throw wrong('is not understood', `${guess ? `${guess} ` : ''}\`assay docs conformance\` lists the steps.`);
+  }
+  const { count = '1', receiver } = known.pattern.exec(text)?.groups ?? {};
+  if (Number(count) > MOST_ENTRIES) throw wrong('has too many entries', `Write at most ${MOST_ENTRIES}.`);
+  const actors = known.verb === 'askInTerm' ? roles.slice(0, 2) : known.verb === 'remove' ? [] : roles;
+  if (new Set(actors).size < actors.length) throw wrong('names a node twice', 'Name different nodes.');
+  return { verb: known.verb, text, roles, count: Number(count), receiver: receiver?.toLowerCase() };
+}
+
+/** The lines of a script, without comments, empty lines and full stops. */
+function linesOf(text: string): string[] {
+  return text
+    .replace(/#.*/g, '')
+    .split(/[;\r\n]/)
+    .map((line) => line.replace(/,\s*(and\s)?/g, ' and ').replace(/\s+/g, ' '))
+    .map((line) => line.trim().replace(/[.:]$/, ''))
+    .filter((line) => line !== '');
+}
+
+/**
+ * The ways that a text describes, which lines with "or" separate.
+ *
+ * @throws AssayError `bad-option` for a line that is no step, and for a way without steps
+ */
+export function parseScripts(text: string): Script[] {
+  const scripts = [{ steps: [] as RaftStep[], harm: [] as RaftStep[] }];
+  let part: keyof Script = 'steps';
+  for (const line of linesOf(text)) {
+    if (/^or$/i.test(line)) scripts.push({ steps: [], harm: [] });
+    if (/^(or|then)$/i.test(line)) part = /^or$/i.test(line) ? 'steps' : 'harm';
+    else scripts.at(-1)?.[part].push(parseStep(line));
+  }
+  if (scripts.every(({ steps }) => steps.length > 0)) return scripts;
+  throw new AssayError(
+    'bad-option',
+    'a script has no step before its "then", "or" or end',
+    'Write one, such as "S2 is elected by S3".',
+  );
+}
+
+/** The kinds of fault that the script injects beside cuts. A node that restarts while it runs is killed first. */
+export function faultsOfScript({ steps, harm }: Script): FaultKind[] {
+  const all = [...steps, ...harm];
+  const isDown = (role: number | undefined, at: number) =>
+    ['crash', 'losePower'].includes(
+      all.slice(0, at).findLast(({ verb, roles }) => roles[0] === role && /crash|losePower|restart/.test(verb))?.verb ??
+        '',
+    );
+  const kinds = all.map(({ verb, roles }, at) =>
+    verb === 'restart' && !isDown(roles[0], at) ? 'kill' : FAULT_OF[verb],
+  );
+  return [...new Set(kinds)].filter((kind) => kind !== undefined);
+}
+
+/** The size of the cluster for which the scripts are written. */
+export function nodesOfScripts(scripts: readonly Script[]): number {
+  const roles = scripts.flatMap(({ steps, harm }) => [...steps, ...harm].flatMap((each) => each.roles));
+  return Math.max(3, ...roles.map((role) => role + 1));
+}
+
+export interface ScriptSettings extends StepSettings {
+  /** How reports call the script. Default: its first step. */
+  readonly name?: string;
+  /**
+   * The faults that Assay may use beside those that every way needs: for the other ways, and `pause` to decide who
+   * campaigns. Default: those that the script names.
+   */
+  readonly faults?: readonly FaultKind[];
+}
+
+/**
+ * The steps of a scenario in Raft's words, one on each line. `S1` leads at the start, and the highest role gives the
+ * cluster's size.
+ *
+ * @throws AssayError `bad-option` for a line that is no step
+ * @example
+ * steps: raftSteps(`
+ *   S1 commits 1 with S2
+ *   S3 asks S2 for a vote
+ *   then
+ *   read at S3 with S2
+ * `)
+ */
+export function raftSteps(lines: string | readonly string[], settings: ScriptSettings = {}): Steps {
+  const script = linesOf([lines].flat().join('\n')).join('; ');
+  const nodes = script === BY_LOT ? 3 : nodesOfScripts(parseScripts(script));
+  const { name, faults, ...rest } = settings;
+  const usable = faults?.filter((kind) => Object.values(FAULT_OF).includes(kind));
+  const options = { script, ...(name && { name }), ...(usable && { faults: usable.join('+') || 'none' }) };
+  return [step(RAFT_STEPS, { ...options, after: 'calm' }, { nodes, rounds: 0, ...rest })];
+}

@@ -1,0 +1,22 @@
+import { z } from 'zod';
+
+/** How a script in Raft's words has ended, such as a case of the conformance suite. */
+export const caseResultSchema = z.object({
+  name: z.string(),
+  /**
+   * - `passed`: the messages show that its situation arose, and no violation followed.
+   * - `failed`: the run's first violation came while it was played.
+   * - `not-reached`: a step stalled in each attempt.
+   * - `ruled-out`: the server's design keeps the situation from arising.
+   */
+  result: z.enum(['passed', 'failed', 'not-reached', 'ruled-out']),
+  /** The step that stalled, and why. */
+  step: z.string().optional(),
+  reason: z.string().optional(),
+  /** How many leaders were elected in all its attempts. */
+  elections: z.number().int().nonnegative(),
+  /** Set if Assay has read no message of Raft, so that no script can be played. */
+  noMessages: z.literal(true).optional(),
+});
+
+export type CaseResult = z.infer<typeof caseResultSchema>;

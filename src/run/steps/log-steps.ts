@@ -1,0 +1,224 @@
+import type { NodeId } from '../../core/kernel/ids.js';
+import { fits, lastIndexOf, type MessagePattern } from '../../core/ports/message-patterns.js';
+import { type Actor, linger, REACTION_US, type StepTable } from './actor.js';
+import type { NodeView, WireEvent } from './cluster-view.js';
+import { between, type Opening, Stall } from './stage.js';
+
+const ANSWER = { kind: 'AppendEntriesResponse' } as const;
+
+/** How many updates are in flight at once. Each keeps a client. */
+const WAVE = 6;
+
+/** After so many messages that a step cannot use, the leader is taken to send no others. */
+const MOST_UNFIT = 4;
+
+/** The leader's term, its links to some followers, and the check that nobody has left that term. */
+class Replication {
+  readonly leader: NodeView;
+  readonly term: number;
+
+  /** @throws Stall unless the node leads */
+  constructor(
+    private readonly actor: Actor,
+    private readonly node: NodeId,
+    private readonly followers: readonly NodeId[],
+  ) {
+    this.leader = actor.stage.view.of(node);
+    this.term = this.leader.term;
+    this.requireLeader();
+  }
+
+  /** The index that the leader's log has, or will show once it can send. */
+  get target(): number {
+    const expected = this.actor.expected.get(this.node);
+    return Math.max(this.leader.lastIndex, expected?.term === this.term ? expected.index : 0);
+  }
+
+  openings(only: MessagePattern = {}): Opening[] {
+    const { node, followers, term } = this;
+    return between(node, followers, [{ term, ...only }], [{ term }, ANSWER]);
+  }
+
+  hasReached(index: number): boolean {
+    return this.followers.every((follower) => (this.leader.matched.get(follower) ?? -1) >= index);
+  }
+
+  /** Sends updates to the leader. The result says whether all have succeeded. */
+  write(count: number): Promise<boolean> {
+    this.actor.expected.set(this.node, { term: this.term, index: this.target + 1 });
+    return this.actor.operations.write(this.node, count);
+  }
+
+  /** @param only restricts what the leader may send */
+  async until(goal: (event?: WireEvent) => boolean, missed: string, only?: MessagePattern): Promise<void> {
+    const { stage } = this.actor;
+    const isDone = (event: WireEvent | undefined): boolean => {
+      if (goal(event)) return true;
+      this.requireLeader();
+      const ahead = this.followers.find((follower) => stage.view.of(follower).term > this.term);
+      if (ahead) throw new Stall(`${ahead} has moved on to a later term`);
+      return false;
+    };
+    await stage.until({ openings: () => this.openings(only), goal: isDone, missed });
+  }
+
+  untilReplicated(): Promise<void> {
+    return this.until(() => this.hasReached(this.target), `${this.node} got no acknowledgement of its whole log`);
+  }
+
+  isSending(event: WireEvent | undefined): event is WireEvent {
+    return event?.phase === 'sent' && event.from === this.node && event.kind === 'AppendEntries';
+  }
+
+  private requireLeader(): void {
+    if (this.leader.role !== 'leader' || this.leader.term !== this.term) throw new Stall(`${this.node} does not lead`);
+  }
+}
+
+/** Waits for a snapshot on its way to the follower. Servers name it in many ways, so any unknown message may be one. */
+async function untilSnapshot(replication: Replication, follower: NodeId): Promise<void> {
+  const goal = (event?: WireEvent): boolean => {
+    if (replication.hasReached(replication.target))
+      throw new Stall(`${follower} has caught up without a snapshot that Assay could see`, true);
+    return event?.to === follower && (event.kind === 'InstallSnapshot' || event.kind === 'Other');
+  };
+  await replication.until(goal, `${follower} was sent no snapshot`);
+}
+
+export const LOG_STEPS = {
+  async write(actor, [node], { count }) {
+    // A deposed leader that has already stepped down refuses the update, which a later step will notice.
+    if (actor.stage.view.of(node).role === 'leader') void new Replication(actor, node, []).write(count);
+    else void actor.operations.write(node, count);
+    await linger(actor, () => false, []);
+  },
+
+  replicate: (actor, [node, ...followers]) => new Replication(actor, node, followers).untilReplicated(),
+
+  async replicateOld(actor, [node, ...followers]) {
+    const replication = new Replication(actor, node, followers);
+    const { electedAt } = replication.leader;
+    if (followers.every((follower) => actor.stage.view.of(follower).lastIndex >= electedAt))
+      throw new Stall(`${node} has no entry of an earlier term that they lack`);
+    let unfit = 0;
+    const goal = (event?: WireEvent): boolean => {
+      const isOwn = replication.isSending(event) && followers.includes(event.to);
+      if (isOwn && (lastIndexOf(event.message) ?? 0) > electedAt && ++unfit >= MOST_UNFIT)
+        throw new Stall(`${node} sends an entry of its own term with the old ones`, true);
+      return replication.hasReached(electedAt);
+    };
+    await replication.until(goal, `${node} got no acknowledgement of its old entries`, { maxIndex: electedAt });
+  },
+
+  async overwrite(actor, [node, follower]) {
+    const replication = new Replication(actor, node, [follower]);
+    const { lastIndex } = actor.stage.view.of(follower);
+    if (lastIndex <= actor.commonIndex)
+      throw new Stall(`no message has shown an entry of ${follower} that the others lack`);
+    await replication.untilReplicated();
+  },
+
+  async reachOnce({ stage }, [node, other]) {
+    const { role, term } = stage.view.of(node);
+    if (role !== 'leader') throw new Stall(`${node} has stepped down`, true);
+    let isDelivered = false;
+    const goal = (event: WireEvent | undefined): boolean => {
+      if (event?.phase !== 'delivered') return false;
+      isDelivered ||= event.from === node && event.to === other && event.kind === 'AppendEntries';
+      return isDelivered;
+    };
+    const out = [{ from: node, to: other, passes: [{ term }] }];
+    const hasLeft = (): boolean => {
+      if (stage.view.of(node).role !== 'leader') throw new Stall(`${node} has stepped down`, true);
+      return false;
+    };
+    await stage.until({
+      openings: () => out,
+      goal: (event) => goal(event) || hasLeft(),
+      missed: `${node} sent nothing`,
+    });
+    // A correct node may ignore a deposed leader.
+    await stage.until({
+      openings: () => [{ from: other, to: node, passes: [{ belowTerm: term + 1 }, ANSWER], isExact: true }],
+      goal: (event) => event?.phase === 'delivered' && event.to === node && event.kind === ANSWER.kind,
+      withinUs: REACTION_US,
+    });
+  },
+
+  async commit(actor, [node, ...followers], { count }) {
+    const replication = new Replication(actor, node, followers);
+    const { stage } = actor;
+    await stage.steer(replication.openings());
+    for (let left = count; left > 0; left -= WAVE) {
+      const written = replication.write(Math.min(left, WAVE));
+      await replication.untilReplicated();
+      await stage.watch({ goal: () => false, or: written, missed: 'no client was answered' });
+      if (!(await written)) throw new Stall(`${node} has not acknowledged an update`);
+    }
+    // The checks of messages know only the commits that a leader has announced. The followers do not hear of this one.
+    const { leader } = replication;
+    const goal = (event: WireEvent | undefined) =>
+      leader.commitIndex >= leader.lastIndex || replication.isSending(event);
+    await stage.watch({ goal });
+  },
+
+  async heartbeat(actor, [node]) {
+    const replication = new Replication(actor, node, []);
+    await linger(actor, () => false);
+    const goal = (event: WireEvent | undefined) => replication.isSending(event) || replication.leader.role !== 'leader';
+    await actor.stage.watch({ goal, withinUs: actor.stage.context.patienceUs / 8 });
+  },
+
+  async snapshot(actor, [node, follower]) {
+    const replication = new Replication(actor, node, [follower]);
+    await untilSnapshot(replication, follower);
+    await replication.untilReplicated();
+  },
+
+  async read({ stage, operations }, [node]) {
+    await stage.steer([]);
+    await stage.watch({ goal: () => false, or: operations.read(node), withinUs: REACTION_US });
+  },
+
+  async readWith({ stage, operations }, [node, ...others]) {
+    const own = stage.view.of(node);
+    const { term } = own;
+    await stage.steer(between(node, others, [{ term }], [{ term }, ANSWER]));
+    const withinUs = own.role === 'leader' ? stage.context.patienceUs / 8 : REACTION_US;
+    await stage.watch({ goal: () => false, or: operations.read(node), withinUs });
+  },
+
+  async holdEntry(actor, [from, to]) {
+    const replication = new Replication(actor, from, [to]);
+    const pattern = { kind: 'AppendEntries', term: replication.term, minIndex: replication.target + 1 } as const;
+    const held = { from, to, pattern: pattern as MessagePattern };
+    actor.stage.held.push(held);
+    await actor.stage.steer(replication.openings());
+    void replication.write(1);
+    const goal = (event?: WireEvent) =>
+      replication.isSending(event) && event.to === to && fits(event.message, [pattern]);
+    await replication.until(goal, `${from} sent ${to} no entry`);
+    held.pattern = { ...pattern, maxIndex: replication.leader.lastIndex };
+  },
+
+  async holdAcknowledgement(actor, [from, to]) {
+    const replication = new Replication(actor, to, [from]);
+    const isNews = replication.target > (replication.leader.matched.get(from) ?? Infinity);
+    const pattern = { ...ANSWER, term: replication.term, ...(isNews && { minIndex: replication.target }) };
+    actor.stage.held.push({ from, to, pattern });
+    let heartbeats = 0;
+    const goal = (event?: WireEvent): boolean => {
+      if (!isNews && event?.phase === 'delivered' && event.to === from && ++heartbeats >= MOST_UNFIT)
+        throw new Stall('Assay cannot read the answers to heartbeats', true);
+      return event?.phase === 'sent' && event.from === from && event.to === to && fits(event.message, [pattern]);
+    };
+    await replication.until(goal, `${from} sent no acknowledgement`);
+  },
+
+  async holdSnapshot(actor, [from, to]) {
+    const replication = new Replication(actor, from, [to]);
+    for (const kind of ['InstallSnapshot', 'Other'] as const)
+      actor.stage.held.push({ from, to, pattern: { kind, term: replication.term } });
+    await untilSnapshot(replication, to);
+  },
+} satisfies Partial<StepTable>;

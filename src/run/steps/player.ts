@@ -1,0 +1,176 @@
+import { BY_LOT, faultsOfScript, parseScripts, parseStep, type Script } from '../../core/contracts/raft-steps.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { sleep } from '../../core/ports/clock.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import type { CaseResult } from '../../results/store/cases.js';
+import { type Actor, REACTION_US } from './actor.js';
+import { termsByLot } from './by-lot.js';
+import { type OperationsContext, StepOperations } from './operations.js';
+import { Processes } from './processes.js';
+import { Stage, type StageContext, Stall } from './stage.js';
+import { playStep } from './steps.js';
+
+/** How often a script is tried with other roles, and how often one of its ways may run into the server's design. */
+const ATTEMPTS = { most: 6, byDesign: 2 } as const;
+
+const POLL_US = usFromMs(20);
+
+interface PlayerContext extends StageContext, OperationsContext {
+  readonly random: Random;
+  readonly recoveryMs: number;
+}
+
+/** A script that has begun. It has no outcome if the run has ended before it. */
+export interface PlayedScript {
+  readonly name: string;
+  readonly fromUs: Micros;
+  elections: number;
+  outcome?: Outcome;
+}
+
+type Outcome = Omit<CaseResult, 'name' | 'elections'>;
+
+/** Plays scripts in Raft's words. Each attempt begins with equal logs and one leader, and ends by reading what it wrote. */
+export class ScriptPlayer {
+  readonly played: PlayedScript[] = [];
+  private readonly stage: Stage;
+
+  constructor(private readonly context: PlayerContext) {
+    this.stage = new Stage(context);
+  }
+
+  /** @param kinds the faults that the script may use */
+  async play(text: string, given: string | undefined, kinds: readonly FaultKind[]): Promise<void> {
+    const { clock, load, signal } = this.context;
+    const scripts = text === BY_LOT ? undefined : parseScripts(text);
+    const played: PlayedScript = {
+      name: given ?? scripts?.[0]?.steps[0]?.text ?? BY_LOT,
+      fromUs: clock.nowUs(),
+      elections: 0,
+    };
+    const random = this.context.random.fork(String(this.played.push(played)));
+    const outcome = await load().reservedFor(() =>
+      scripts
+        ? this.tryAll(scripts, kinds, random)
+        : this.attempt(kinds, random, (...args) => this.byLot(...args, random)),
+    );
+    if (!signal.aborted) played.outcome = outcome;
+  }
+
+  /** The ways take turns, each with other roles. */
+  private async tryAll(all: readonly Script[], kinds: readonly FaultKind[], random: Random): Promise<Outcome> {
+    const ways = all
+      .filter((script) => faultsOfScript(script).every((kind) => kinds.includes(kind)))
+      .map((script) => ({ script, byDesign: 0 }));
+    const stalls: Outcome[] = [];
+    this.stage.isLossy = random.chance(0.5);
+    for (let way = ways.shift(); way && stalls.length < ATTEMPTS.most + all.length; way = ways.shift()) {
+      const { script } = way;
+      const outcome = await this.attempt(kinds, random, (actor, cast) => this.follow(script, actor, cast));
+      if (outcome.step === undefined || this.context.signal.aborted) return outcome;
+      stalls.push(outcome);
+      if (outcome.result !== 'ruled-out' || ++way.byDesign < ATTEMPTS.byDesign) ways.push(way);
+      if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
+      if (ways.length === 0) return outcome;
+    }
+    const lacking = { result: 'not-reached', reason: 'this cluster cannot have its faults' } as const;
+    return {
+      ...(stalls.findLast(({ result }) => result === 'not-reached') ?? stalls.at(-1) ?? lacking),
+      result: 'not-reached',
+    };
+  }
+
+  private async attempt(
+    kinds: readonly FaultKind[],
+    random: Random,
+    act: (actor: Actor, cast: readonly NodeId[]) => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const { stage, context } = this;
+    const operations = new StepOperations(context);
+    const leader = await this.settle(operations);
+    if (leader === undefined)
+      return stage.view.ledTerm === 0
+        ? { result: 'ruled-out', reason: 'Assay has read no message of a Raft leader', noMessages: true }
+        : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
+    const processes = new Processes(stage, kinds);
+    const actor = { stage, processes, operations, expected: new Map(), commonIndex: stage.view.of(leader).lastIndex };
+    const before = stage.view.elections;
+    const outcome = await act(actor, [leader, ...random.shuffle(context.nodes.filter((node) => node !== leader))]);
+    (this.played.at(-1) as PlayedScript).elections += stage.view.elections - before;
+    await stage.lift();
+    await processes.restoreAll();
+    const next = await this.untilInStep(context.patienceUs);
+    if (next !== undefined) await operations.read(next);
+    return outcome;
+  }
+
+  private async follow({ steps, harm }: Script, actor: Actor, cast: readonly NodeId[]): Promise<Outcome> {
+    for (const step of [...steps, ...harm]) {
+      const stall = await stallOf(playStep(actor, step, cast));
+      if (stall && harm.includes(step)) break;
+      if (!stall) continue;
+      const reason = stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`);
+      return { result: stall.isByDesign ? 'ruled-out' : 'not-reached', step: step.text, reason };
+    }
+    return { result: 'passed' };
+  }
+
+  private async byLot(actor: Actor, cast: readonly NodeId[], random: Random): Promise<Outcome> {
+    const { stage, processes } = actor;
+    stage.isLossy = random.chance(0.3);
+    for (const term of termsByLot(actor, cast, random)) {
+      for (const text of term) if (await stallOf(playStep(actor, parseStep(text), cast))) break;
+      if (this.context.signal.aborted) break;
+      if (cast.every((node) => processes.isFree(node)) || !(await stallOf(async () => processes.requireNoneOverdue())))
+        continue;
+      await stage.lift();
+      await processes.restoreAll();
+    }
+    return { result: 'passed' };
+  }
+
+  /** Commits an entry at all nodes, and resolves with their leader. */
+  private async settle(operations: StepOperations): Promise<NodeId | undefined> {
+    const { clock, load, recoveryMs, patienceUs, signal, injector } = this.context;
+    const untilUs = clock.nowUs() + usFromMs(recoveryMs);
+    const mayGoOn = () => clock.nowUs() < untilUs && !signal.aborted && !injector.hasLostNode;
+    // An earlier update could still add an entry.
+    while (load().outstanding > 0 && mayGoOn()) await sleep(clock, POLL_US);
+    for (let pauseUs = POLL_US; mayGoOn(); pauseUs = Math.min(2 * pauseUs, patienceUs / 8)) {
+      const isServed = await operations.write(this.stage.view.leader, 1);
+      if (isServed && this.stage.view.ledTerm === 0) return undefined;
+      const leader = isServed ? await this.untilInStep(patienceUs / 2) : undefined;
+      if (leader !== undefined) return leader;
+      await sleep(clock, pauseUs);
+    }
+    return undefined;
+  }
+
+  /** Waits for a leader whose whole log all other nodes have acknowledged. */
+  private async untilInStep(withinUs: Micros): Promise<NodeId | undefined> {
+    const { stage, context } = this;
+    const inStep = (): NodeId | undefined => {
+      const { leader } = stage.view;
+      const own = stage.view.of(leader ?? '');
+      const follows = (node: NodeId) =>
+        stage.view.of(node).term === own.term && (own.matched.get(node) ?? -1) >= own.lastIndex;
+      return context.nodes.every((node) => node === leader || follows(node)) ? leader : undefined;
+    };
+    // The messages that have waited may still depose the leader.
+    await sleep(context.clock, REACTION_US);
+    await stallOf(stage.watch({ goal: () => inStep() !== undefined, withinUs }));
+    return inStep();
+  }
+}
+
+async function stallOf(work: Promise<unknown> | (() => Promise<unknown>)): Promise<Stall | undefined> {
+  try {
+    await (typeof work === 'function' ? work() : work);
+    return undefined;
+  } catch (error) {
+    if (error instanceof Stall) return error;
+    throw error;
+  }
+}

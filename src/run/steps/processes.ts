@@ -1,0 +1,81 @@
+import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED } from '../../core/ports/faults.js';
+import type { ActiveFault } from '../faults/fault-injector.js';
+import { type Stage, Stall } from './stage.js';
+
+/** A server may not finish its start without a quorum. The steps must give it one well before that counts as a failure. */
+const LONGEST_START_US = usFromMs(12_000);
+
+/** Pauses, crashes, restarts and removes the nodes of a script. Steps go on while the probes of those faults are under way. */
+export class Processes {
+  private readonly stopped = new Map<NodeId, { readonly kind: FaultKind; readonly injected: Promise<ActiveFault> }>();
+  private readonly returning = new Map<NodeId, { readonly sinceUs: Micros; readonly healed: Promise<void> }>();
+  private readonly changes: Promise<ActiveFault>[] = [];
+
+  /** @param kinds the faults that the script may use */
+  constructor(
+    private readonly stage: Stage,
+    readonly kinds: readonly FaultKind[],
+  ) {}
+
+  /** The fault that has stopped the node. */
+  faultOf(node: NodeId): FaultKind | undefined {
+    return this.stopped.get(node)?.kind;
+  }
+
+  isFree(node: NodeId): boolean {
+    return !this.stopped.has(node) && !this.returning.has(node);
+  }
+
+  /** @throws Stall if a node is taking too long to return */
+  requireNoneOverdue(): void {
+    const nowUs = this.stage.context.clock.nowUs();
+    const [late] = [...this.returning].find(([, { sinceUs }]) => nowUs - sinceUs > LONGEST_START_US) ?? [];
+    if (late) throw new Stall(`${late} does not finish its start without a quorum`);
+  }
+
+  async stop(node: NodeId, kind: 'pause' | 'kill' | 'power'): Promise<void> {
+    const { stage } = this;
+    if (this.stopped.has(node)) throw new Stall(`${node} is already paused or down`);
+    const or = this.returning.get(node)?.healed;
+    if (or) await stage.watch({ goal: () => false, or, missed: `${node} has not answered since its return` });
+    const nodes = [node];
+    const fault: Fault = kind === 'power' ? { kind, nodes, damage: [LOSE_ALL_UNSYNCED] } : { kind, nodes };
+    this.stopped.set(node, { kind, injected: stage.context.injector.inject(RAFT_STEPS, fault) });
+    if (kind !== 'pause') stage.view.of(node).role = 'follower';
+  }
+
+  /** Resolves when the node runs again. After a crash, it must also have answered or have sent a message. */
+  async bringBack(node: NodeId): Promise<void> {
+    const kind = this.faultOf(node);
+    if (!kind) throw new Stall(`${node} is neither paused nor down`);
+    const { healed } = await this.beginHeal(node);
+    if (kind === 'pause') return;
+    await this.stage.watch({ goal: (event) => event?.phase === 'sent' && event.from === node, or: healed });
+  }
+
+  /** Asks the leader for a change of members, which {@link restoreAll} undoes. Resolves with whether it was made. */
+  async changeMembers(fault: Extract<Fault, { readonly kind: 'remove-member' }>): Promise<boolean> {
+    const injected = this.stage.context.injector.inject(RAFT_STEPS, fault);
+    this.changes.push(injected);
+    return (await injected).injected.probe.confirmed;
+  }
+
+  /** Call when all messages pass again. */
+  async restoreAll(): Promise<void> {
+    for (const node of [...this.stopped.keys()]) await this.beginHeal(node);
+    await Promise.all([...this.returning.values()].map(({ healed }) => healed));
+    await this.stage.context.injector.healAll(await Promise.all(this.changes.splice(0)));
+  }
+
+  private async beginHeal(node: NodeId): Promise<{ readonly healed: Promise<void> }> {
+    const { injector, clock } = this.stage.context;
+    const active = (await this.stopped.get(node)?.injected) as ActiveFault;
+    this.stopped.delete(node);
+    const healed = injector.heal(active).then(() => void this.returning.delete(node));
+    this.returning.set(node, { sinceUs: clock.nowUs(), healed });
+    return { healed };
+  }
+}

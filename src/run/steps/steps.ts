@@ -1,0 +1,92 @@
+import type { RaftStep } from '../../core/contracts/raft-steps.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { fits } from '../../core/ports/message-patterns.js';
+import { type Actor, type Cast, linger, REACTION_US, type StepTable } from './actor.js';
+import type { WireEvent } from './cluster-view.js';
+import { ELECTION_STEPS } from './election-steps.js';
+import { LOG_STEPS } from './log-steps.js';
+import { Stall } from './stage.js';
+
+/** Delivers what is held. Nothing is lost meanwhile, so that the receivers can answer on the same connections. */
+async function release(actor: Actor): Promise<void> {
+  const { stage } = actor;
+  const { held } = stage;
+  if (held.length === 0) throw new Stall('no message is held');
+  stage.held = [];
+  const openings = held.map(({ from, to, pattern }) => ({
+    from,
+    to,
+    passes: [pattern, { belowTerm: pattern.term ?? 0 }],
+    isExact: true,
+  }));
+  const goal = (event: WireEvent | undefined) =>
+    event?.phase === 'delivered' &&
+    held.some(({ from, to, pattern }) => from === event.from && to === event.to && fits(event.message, [pattern]));
+  if (!(await stage.until({ openings: () => openings, goal, withinUs: REACTION_US })))
+    throw new Stall('the connection of the held message has been closed', true);
+  await linger(actor, () => false);
+}
+
+const STEPS: StepTable = {
+  ...ELECTION_STEPS,
+  ...LOG_STEPS,
+  release,
+
+  async releaseLate(actor, _, { receiver }) {
+    for (const { to, pattern } of actor.stage.held) {
+      const { role, term } = actor.stage.view.of(to);
+      if (role !== receiver) throw new Stall(`${to} is a ${role}`);
+      if (term <= (pattern.term ?? 0)) throw new Stall(`${to} is not in a later term`);
+    }
+    await release(actor);
+  },
+
+  pause: ({ processes }, [node]) => processes.stop(node, 'pause'),
+  resume: ({ processes }, [node]) => processes.bringBack(node),
+  crash: ({ processes }, [node]) => processes.stop(node, 'kill'),
+  losePower: ({ processes }, [node]) => processes.stop(node, 'power'),
+
+  async restart({ processes }, [node]) {
+    if (!processes.faultOf(node)) await processes.stop(node, 'kill');
+    await processes.bringBack(node);
+  },
+
+  async demote({ stage, processes }, [node]) {
+    await stage.lift();
+    const isMade = await processes.changeMembers({
+      kind: 'remove-member',
+      nodes: [node],
+      wipe: false,
+      staysAt: 'learner',
+    });
+    if (!isMade) throw new Stall('the cluster has not made it a learner');
+  },
+
+  async remove(actor, [leader, node]) {
+    const { stage, processes, expected } = actor;
+    const { role, term, lastIndex } = stage.view.of(leader);
+    if (role !== 'leader') throw new Stall(`${leader} does not lead`);
+    await stage.steer([]);
+    void processes.changeMembers({ kind: 'remove-member', nodes: [node], wipe: false });
+    // A correct leader may refuse, so the step cannot wait for an entry.
+    await stage.watch({ goal: () => stage.view.of(leader).lastIndex > lastIndex, withinUs: 10 * REACTION_US });
+    expected.set(leader, { term, index: stage.view.of(leader).lastIndex });
+  },
+};
+
+/** The text with the nodes' names in place of their roles. */
+function withNames(text: string, cast: readonly NodeId[]): string {
+  return text.replace(/\bS(\d)\b/gi, (role, digit) => cast[Number(digit) - 1] ?? role);
+}
+
+/**
+ * @param cast the node of each role
+ * @throws Stall
+ */
+export async function playStep(actor: Actor, step: RaftStep, cast: readonly NodeId[]): Promise<void> {
+  actor.processes.requireNoneOverdue();
+  actor.stage.step = withNames(step.text, cast);
+  // Nothing must pass between two steps, not even while a node crashes.
+  if (['pause', 'resume', 'crash', 'losePower', 'restart'].includes(step.verb)) await actor.stage.steer([]);
+  await STEPS[step.verb](actor, step.roles.map((role) => cast[role]) as unknown as Cast, step);
+}

@@ -1,0 +1,48 @@
+import { BY_LOT, type FaultKind, faultsOfScript, parseScripts, raftSteps, type Steps } from 'assay/plugin';
+import type { CaseDefinition, ConformanceCase } from './case.js';
+import { LATE_CASES } from './late-messages.js';
+import { LOG_CASES } from './logs.js';
+import { READ_CASES } from './reads.js';
+import { SNAPSHOT_CASES } from './snapshots.js';
+import { VOTE_CASES } from './votes.js';
+
+export type { ConformanceCase };
+
+function caseOf(definition: CaseDefinition): ConformanceCase {
+  const script = [definition.script].flat().join('; or; ');
+  const [needs = []] = parseScripts(script)
+    .map(faultsOfScript)
+    .sort(
+      (left, right) => left.length - right.length || Number(left.includes('power')) - Number(right.includes('power')),
+    );
+  return { ...definition, script, needs, nodes: raftSteps(script)[0]?.nodes ?? 3 };
+}
+
+/** Most of the cost is in the elections, and in the nodes that wait for them. */
+function costOf({ script, nodes, settings }: ConformanceCase): number {
+  const [first = ''] = script.split('; or; ');
+  return (
+    (settings?.outrunsLog ? 1000 : 0) + 100 * nodes + (first.match(/elected|asks|times out|restarts/g)?.length ?? 0)
+  );
+}
+
+/** The conformance suite, cheapest case first. The README says how its cases follow from `spec/raft`. */
+export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
+  ...VOTE_CASES,
+  ...LOG_CASES,
+  ...READ_CASES,
+  ...LATE_CASES,
+  ...SNAPSHOT_CASES,
+]
+  .map(caseOf)
+  .sort((left, right) => costOf(left) - costOf(right));
+
+/** @param faults the kinds of fault that the cluster may have */
+export function stepsOfCase({ name, script, settings }: ConformanceCase, faults: readonly FaultKind[]): Steps {
+  return raftSteps(script, { ...settings, name, faults });
+}
+
+/** One episode of about 25 elections, whose steps are drawn while it is played. */
+export function stepsByLot(nodes: number, faults: readonly FaultKind[]): Steps {
+  return raftSteps(BY_LOT, { nodes, faults });
+}

@@ -1,0 +1,101 @@
+import { behindLeader, type CaseDefinition } from './case.js';
+import { reelected } from './logs.js';
+
+// Each type of message arrives from an earlier term, at a node in each role. A held message delays all that follow it on
+// its connection, so its sender and its receiver need a third node for everything in between.
+
+type Late = Pick<CaseDefinition, 'properties'> & Record<'follower' | 'candidate' | 'leader', CaseDefinition['script']>;
+
+const ENTRY = 'hold a new entry from S1 to S2';
+const REQUEST = 'hold the vote request from S2 to S1';
+const VOTE = 'hold the vote from S2 to S3';
+const ACKNOWLEDGEMENT = 'write 1 at S1; hold the acknowledgement from S2 to S1';
+
+const OVERWRITTEN = 'then; S2 is elected by S1; S2 commits 1 with S1; read at S2 with S1';
+
+const LATE: Readonly<Record<string, Late>> = {
+  entries: {
+    properties: ['LeaderCompleteness', 'StateMachineSafety'],
+    follower: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; release to a follower of a later term; ${OVERWRITTEN}`,
+    candidate: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; S2 times out
+                release to a candidate of a later term; ${OVERWRITTEN}`,
+    leader: `${ENTRY}; S2 is elected by S3; S2 commits 1 with S3; release to a leader of a later term; ${OVERWRITTEN}`,
+  },
+  'vote request': {
+    properties: ['VoteOnce', 'ElectionSafety'],
+    follower: `${REQUEST}; S3 reaches the term of S2; S3 is elected by S1; release to a follower of a later term
+               then; S2 asks S1 for a vote in the term of S3`,
+    candidate: `${REQUEST}; S3 is elected by S1; S1 times out; S1 times out; release to a candidate of a later term`,
+    leader: `${REQUEST}; S3 is elected by S1; S1 is elected by S3; release to a leader of a later term
+             then; S1 commits 1 with S3`,
+  },
+  vote: {
+    properties: ['ElectionSafety', 'LeaderCompleteness'],
+    follower: `${VOTE}; S1 is elected by S2 and S3; S1 commits 1 with S2; release to a follower of a later term
+               then; read at S3 with S1`,
+    // With pre-votes, S3 can raise its term only while its log is as good as the others'.
+    candidate: `${VOTE}; S3 times out; S1 is elected by S2; S1 commits 1 with S2; S3 reaches the term of S1
+                release to a candidate of a later term; then; read at S3 with S1`,
+    leader: `${VOTE}; S3 times out; S3 is elected by S1; write 1 at S3; release to a leader of a later term
+             then; S3 commits 1 with S1`,
+  },
+  acknowledgement: {
+    properties: ['CommitQuorum'],
+    follower: `${ACKNOWLEDGEMENT}; S3 asks S1 for a vote; release to a follower of a later term
+               then; S1 is elected by S3; S1 commits 1 with S3; read at S1 with S3`,
+    candidate: `${ACKNOWLEDGEMENT}; S3 asks S1 for a vote; S1 times out; release to a candidate of a later term
+                then; S1 is elected by S3; S1 commits 1 with S3; read at S1 with S3`,
+    leader: `${ACKNOWLEDGEMENT}; S2 is elected by S3; S1 is elected by S3; write 1 at S1
+             release to a leader of a later term; S1 sends a heartbeat
+             then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`,
+  },
+};
+
+/** S1 still leads its old term, and reaches a node that has voted in a later one. */
+function deposedLeader(restart: string): string[] {
+  return behindLeader(
+    `S2 is elected by S3; ${restart}`,
+    `write 1 at S1; S1 reaches S3 once
+     then; S1 commits 1 with S3; S2 commits 1 with S3; read at S2 with S3`,
+  );
+}
+
+export const LATE_CASES: readonly CaseDefinition[] = [
+  {
+    name: 'deposed-leader',
+    rule: 'A node rejects the leader of an earlier term, which then steps down.',
+    section: '§5.1',
+    properties: ['ElectionSafety', 'LeaderCompleteness'],
+    script: deposedLeader(''),
+  },
+  {
+    name: 'term-after-crash',
+    rule: 'A term survives a crash.',
+    section: 'Figure 2',
+    properties: ['ElectionSafety', 'LeaderCompleteness'],
+    script: [...deposedLeader('S3 restarts'), ...deposedLeader('S3 loses power; S3 restarts')],
+  },
+  {
+    name: 'overtaken-entries',
+    rule: 'A follower does not shorten its log for a message that a later one has overtaken.',
+    section: 'Figure 2',
+    properties: ['LeaderCompleteness'],
+    script: `${ENTRY}; S1 commits 1 with S2; release; then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`,
+  },
+  ...Object.entries(LATE).flatMap(([message, { properties, ...scripts }]) =>
+    Object.entries(scripts).map(([role, script]) => ({
+      name: `late-${message.replace(' ', '-')}-at-${role}`,
+      rule: `A ${role} ignores the ${message} of an earlier term.`,
+      section: '§5.1',
+      properties,
+      script,
+    })),
+  ),
+  {
+    name: 'late-acknowledgement-of-replaced-entries',
+    rule: 'A leader that was elected again does not count an acknowledgement of entries that it no longer has.',
+    section: '§5.1',
+    properties: ['CommitQuorum'],
+    script: reelected('hold the acknowledgement from S2 to S1', 'release to a leader of a later term'),
+  },
+];

@@ -1,0 +1,61 @@
+import type { CaseDefinition } from './case.js';
+
+const properties = ['Linearizability'] as const;
+
+/** The request waits at the paused leader, which would step down if it had the time to check its quorum. */
+function atDeposedLeader(before: string, meanwhile: string, afterwards: string): string[] {
+  return [
+    `${before}; ${meanwhile}; read at S1; ${afterwards}`,
+    `${before}; S1 pauses; ${meanwhile}; read at S1; S1 resumes; ${afterwards}`,
+  ].toReversed();
+}
+
+export const READ_CASES: readonly CaseDefinition[] = [
+  {
+    name: 'read-at-follower',
+    rule: 'A follower answers no read from a state that is behind.',
+    section: 'thesis §6.4',
+    properties,
+    script: 'S1 commits 1 with S2; read at S2; read at S3',
+  },
+  {
+    name: 'read-at-deposed-leader',
+    rule: 'A leader confirms that it still leads before it answers a read.',
+    section: '§8',
+    properties,
+    covers: ['reads-leader-locally'],
+    script: atDeposedLeader('', 'S2 is elected by S3; S2 commits 1 with S3', 'read at S1; then; S1 reaches S3 once'),
+  },
+  {
+    name: 'read-at-new-leader',
+    rule: 'A new leader answers no read before it has committed an entry of its term.',
+    section: '§8',
+    properties,
+    covers: ['reads-before-term-commit'],
+    script: 'S1 commits 1 with S2; S2 is elected by S3; read at S2; read at S2 with S3',
+  },
+  {
+    name: 'read-with-old-heartbeat',
+    rule: 'Only answers to messages that were sent after a read confirm it.',
+    section: 'thesis §6.4',
+    properties,
+    covers: ['counts-old-rounds', 'lease-from-answer'],
+    script: ['', 'write 1 at S1; '].flatMap((write) =>
+      atDeposedLeader(
+        `${write}hold the acknowledgement from S2 to S1`,
+        'S2 is elected by S3; S2 commits 1 with S3',
+        'release; read at S1',
+      ),
+    ),
+  },
+  {
+    name: 'read-with-minority',
+    rule: 'Two of five nodes do not confirm a read.',
+    section: 'thesis §6.4',
+    properties,
+    script: [
+      'S2 pauses; S3 is elected by S4 and S5; S3 commits 1 with S4 and S5; S2 resumes; read at S1 with S2',
+      'S1 replicates to S2; S3 is elected by S4 and S5; S3 commits 1 with S4 and S5; read at S1 with S2',
+    ],
+  },
+];

@@ -1,0 +1,123 @@
+import type { CaseDefinition } from './case.js';
+
+const ONE_LEADER = ['VoteOnce', 'ElectionSafety'] as const;
+const COMPLETE = ['LeaderCompleteness'] as const;
+
+/** S1 votes for S2, and S3 asks it in the same term. With pre-votes, S3 must have passed its own before that. */
+function rivals(between: string): string[] {
+  const asks = 'S3 asks S1 for a vote in the term of S2';
+  return [
+    `S3 pauses; S2 is elected by S1; ${between}; S3 resumes; ${asks}`,
+    `hold the pre-vote from S2 to S3; S2 is elected by S1; ${between}; release; ${asks}`,
+    `S2 is elected by S1; ${between}; ${asks}`,
+  ];
+}
+
+/** Some servers lose their first request to a restarted node. S3 spends that one while S1 is down. */
+function rivalsAround(crash: string): string[] {
+  return [
+    ...rivals(`${crash}; S1 restarts`).slice(0, 2),
+    `S3 pauses; S2 times out; S2 is elected by S1; ${crash}
+     S3 resumes; S3 reaches the term before that of S2; S3 pauses
+     S1 restarts; S3 resumes; S3 asks S1 for a vote in the term of S2`,
+    rivals(`${crash}; S1 restarts`)[2] as string,
+  ];
+}
+
+export const VOTE_CASES: readonly CaseDefinition[] = [
+  {
+    name: 'one-vote',
+    rule: 'A node votes for one candidate in a term.',
+    section: '§5.2',
+    properties: ONE_LEADER,
+    covers: ['double-vote'],
+    script: rivals(''),
+  },
+  {
+    name: 'own-vote',
+    rule: 'A candidate has voted for itself.',
+    section: '§5.2',
+    properties: ONE_LEADER,
+    script: ['S2 times out', 'hold the pre-vote from S1 to S3; S2 times out; release'].map(
+      (start) => `${start}; S3 asks S2 for a vote in the term of S2; then; S2 asks S3 for a vote in the term of S3`,
+    ),
+  },
+  {
+    name: 'vote-after-heartbeat',
+    rule: "A node keeps its vote when it hears from that term's leader.",
+    section: '§5.2',
+    properties: ONE_LEADER,
+    script: [
+      ...rivals('S2 reaches S1 once').slice(0, 2),
+      // The voter lacks an entry, so it rejects a no-op that would put its log ahead.
+      `S1 commits 1 with S2; S1 restarts; S1 pauses; S2 is elected by S3; S2 reaches S3 once
+       S1 resumes; S1 asks S3 for a vote in the term of S2`,
+      rivals('S2 reaches S1 once')[2] as string,
+    ],
+  },
+  {
+    name: 'vote-after-crash',
+    rule: 'A vote survives a crash.',
+    section: 'Figure 2',
+    properties: ONE_LEADER,
+    covers: ['vote-lost-on-restart'],
+    script: rivalsAround('S1 crashes'),
+  },
+  {
+    name: 'vote-after-power-failure',
+    rule: 'A vote is on disk before it is sent.',
+    section: 'Figure 2',
+    properties: ONE_LEADER,
+    covers: ['votes-before-sync'],
+    script: rivalsAround('S1 loses power'),
+  },
+  {
+    name: 'shorter-log',
+    rule: 'A node refuses a candidate whose log ends earlier in the same term.',
+    section: '§5.4.1',
+    properties: COMPLETE,
+    covers: ['no-up-to-date-check'],
+    script: 'S1 commits 1 with S2; S3 asks S2 for a vote; then; read at S3 with S2',
+  },
+  {
+    name: 'longer-older-log',
+    rule: 'A node refuses a candidate whose log is longer, but ends in an earlier term.',
+    section: '§5.4.1',
+    properties: COMPLETE,
+    script: `write 5 at S1; S2 is elected by S3; S2 commits 1 with S3
+             S1 asks S3 for a vote with a longer log; then; read at S1 with S3`,
+  },
+  {
+    name: 'vote-after-pre-vote',
+    rule: 'A node compares the logs again after its pre-vote.',
+    section: 'thesis §9.6',
+    properties: COMPLETE,
+    covers: ['pre-votes-count-as-votes'],
+    script: `hold the pre-vote from S1 to S3; S1 is elected by S2; S1 commits 1 with S2; release
+             S3 asks S2 for a vote; then; read at S3 with S2`,
+  },
+  {
+    name: 'half-of-the-votes',
+    rule: 'Two of four nodes elect no leader.',
+    section: '§5.2',
+    properties: ['ElectionSafety'],
+    covers: ['half-is-a-quorum'],
+    script: `S2 asks S1 for a vote
+             then; S2 commits 1 with S1; S3 asks S4 for a vote; S3 commits 1 with S4; read at S3 with S4`,
+  },
+  {
+    name: 'minority-of-the-votes',
+    rule: 'Two of five nodes elect no leader, however often one of them votes.',
+    section: '§5.2',
+    properties: ['ElectionSafety', ...COMPLETE],
+    script: 'S1 commits 1 with S2 and S3; S4 asks S5 for a vote; S4 asks S5 for a vote; then; read at S4 with S5',
+  },
+  {
+    name: 'votes-of-two-terms',
+    rule: 'A candidate forgets its votes when it campaigns again.',
+    section: '§5.2',
+    properties: ['ElectionSafety', ...COMPLETE],
+    script: `S4 asks S3 for a vote; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3
+             S4 reaches the term of S1; S4 asks S5 for a vote; then; read at S4 with S5`,
+  },
+];
