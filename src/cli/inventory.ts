@@ -11,6 +11,7 @@ import {
   untestedFaultsToReport,
   whyNotRunnable,
 } from '../run/plan/unsupported-faults.js';
+import { CONFORMANCE_CASES, type ConformanceCase } from '../scenarios/conformance/index.js';
 import { BUILT_IN_SCENARIOS } from '../scenarios/index.js';
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
@@ -24,6 +25,8 @@ export interface PluginInventory {
   readonly scenarios: readonly (PluginEntry & { readonly needs: readonly string[] })[];
   /** The names of Assay's own scenarios. */
   readonly builtInScenarios: readonly string[];
+  /** The cases of the conformance suite. */
+  readonly cases: readonly Pick<ConformanceCase, 'name' | 'rule' | 'section' | 'nodes' | 'needs' | 'script'>[];
   /** Options that every nemesis has in addition to its own. */
   readonly scheduleOptions: readonly OptionDescription[];
   /** Why plugin files in the working folder failed to load. */
@@ -99,6 +102,14 @@ export async function takeInventory(catalogue: Catalogue): Promise<PluginInvento
       ...(isBuiltInScenario(name) && { replacesBuiltIn: true }),
     })),
     builtInScenarios,
+    cases: CONFORMANCE_CASES.map(({ name, rule, section, nodes, needs, script }) => ({
+      name,
+      rule,
+      section,
+      nodes,
+      needs,
+      script,
+    })),
     scheduleOptions: describeOptions(z.object(ROUND_OPTIONS)),
     backends: await Promise.all(
       [...catalogue.backends.values()].map(async (backend) => {

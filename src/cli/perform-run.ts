@@ -10,6 +10,8 @@ import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
+type Stored = Omit<RunEnvironment, 'signal' | 'onProgress'> & { readonly store: ResultsStore };
+
 /** Executes a run with live progress, prints its verdict and sets the exit code: for `assay run`. */
 export async function performRun(
   options: RunOptions,
@@ -23,35 +25,42 @@ export async function performRun(
 }
 
 /** Like {@link performRun}, but leaves the JSON document to the caller. */
-export async function runAndPrint(
-  options: RunOptions,
-  environment: Omit<RunEnvironment, 'signal' | 'onProgress'> & { readonly store: ResultsStore },
-  session: Session,
-): Promise<RunRecord> {
-  let announced = false;
-  const record = await withProgress(session, (signal, view) =>
-    executeRun(options, {
-      ...environment,
-      signal,
-      onProgress: (progress) => {
-        // Announce the run only at its first progress report, so that nothing is announced if its options are rejected.
-        if (!announced) session.noteBesideProgress(announcement(options, progress.nemeses));
-        announced = true;
-        view.update(progress);
-      },
-    }),
-  );
+export async function runAndPrint(options: RunOptions, environment: Stored, session: Session): Promise<RunRecord> {
+  const record = await runWithProgress(options, environment, session);
   session.exitCode = exitCodeOfRun(record);
   printRun(record, environment.store.open(record.id), session);
   if (!record.error) suggestSimulator(environment.catalogue.systems.get(options.system), [options.backend], session);
   return record;
 }
 
+/** Announces a run, and executes it with live progress. @param plays what the announcement names. Default: the faults */
+export function runWithProgress(
+  options: RunOptions,
+  environment: Stored,
+  session: Session,
+  plays?: string,
+): Promise<RunRecord> {
+  let announced = false;
+  return withProgress(session, (signal, view) =>
+    executeRun(options, {
+      ...environment,
+      signal,
+      onProgress: (progress) => {
+        // Announce the run only at its first progress report, so that nothing is announced if its options are rejected.
+        if (!announced) session.noteBesideProgress(announcement(options, progress.nemeses, plays));
+        announced = true;
+        view.update(progress);
+      },
+    }),
+  );
+}
+
 function announcement(
   { system, backend, nodes, workload, schedule, seed }: RunOptions,
   nemeses: readonly string[] = [],
+  plays?: string,
 ): string {
   const names = schedule ? [...new Set(schedule.faults.map(({ fault }) => fault.kind))] : nemeses;
   const faults = names.length === 0 ? 'no faults' : `faults ${names.join(', ')}`;
-  return `Running ${system} in ${backend}: ${count(nodes, 'node')}, workload ${workload}, ${faults}, seed ${seed}`;
+  return `Running ${system} in ${backend}: ${count(nodes, 'node')}, workload ${workload}, ${plays ?? faults}, seed ${seed}`;
 }

@@ -26,6 +26,9 @@ const PROGRAMS = ['program'] as const;
 /** The clusters whose hunts make many runs. */
 const CHEAP = ['reference', 'program'] as const;
 
+/** What a scenario of elections needs. Where Assay can steer the nodes, the conformance suite and the lot replace it. */
+const ELECTIONS = ['successor', 'unsteered'] as const;
+
 /**
  * Faults that a random run mixes. A short hunt of the reference Raft misses these known bugs without their scenario:
  *
@@ -65,10 +68,10 @@ const ALONE: readonly ScenarioDefinition[] = [
   { name: 'faults while a node catches up',  source: 'lagging-nodes',    weight: 70,  needs: ['successor'], variants: FAULTS_DURING_CATCH_UP, drawnIn: CHEAP },
   { name: 'faults while a node joins',       source: 'lagging-nodes',    weight: 40,  needs: ['leader'],    variants: members.FAULTS_DURING_JOIN, drawnIn: PROGRAMS },
   { name: 'thread pauses while a node lags', source: 'lagging-nodes',    weight: 0,   needs: ['successor', 'functions'], variants: [races.PAUSED_IN_SNAPSHOT] },
-  { name: 'varied leader changes in a row',  source: 'leader-changes',   weight: 0,   needs: ['successor'], variants: drawLeaderSuccessions },
-  { name: 'a failover under a partial load', source: 'leader-changes',   weight: 0,   needs: ['successor'], variants: UNDER_PARTIAL_LOADS },
-  { name: 'contested elections',             source: 'leader-changes',   weight: 64,  needs: ['successor'], variants: CONTESTED_TERMS, drawnIn: CHEAP },
-  { name: 'crashes right after votes',       source: 'leader-changes',   weight: 40,  needs: ['successor', 'peer-messages'], variants: AFTER_VOTES, isFirst: true },
+  { name: 'varied leader changes in a row',  source: 'leader-changes',   weight: 0,   needs: ELECTIONS,     variants: drawLeaderSuccessions },
+  { name: 'a failover under a partial load', source: 'leader-changes',   weight: 0,   needs: ELECTIONS,     variants: UNDER_PARTIAL_LOADS },
+  { name: 'contested elections',             source: 'leader-changes',   weight: 64,  needs: ELECTIONS,     variants: CONTESTED_TERMS, drawnIn: CHEAP },
+  { name: 'crashes right after votes',       source: 'leader-changes',   weight: 40,  needs: [...ELECTIONS, 'peer-messages'], variants: AFTER_VOTES, isFirst: true },
   { name: 'a rolling restart',               source: 'operator-actions', weight: 35,  needs: [],            variants: operators.ROLLING_RESTARTS, drawnIn: ['real-time'], isFirst: true },
   { name: 'graceful stops',                  source: 'operator-actions', weight: 35,  needs: [],            variants: operators.GRACEFUL_STOPS, drawnIn: ['real-time'] },
   { name: 'maintenance during faults',       source: 'operator-actions', weight: 40,  needs: [],            variants: operators.MAINTENANCE, drawnIn: ['program', 'servers'] },
@@ -81,12 +84,12 @@ const ALONE: readonly ScenarioDefinition[] = [
   { name: 'changes while a node is down',    source: 'member-changes',   weight: 30,  needs: ['successor'], variants: operators.CHANGES_WHILE_DOWN, drawnIn: PROGRAMS },
   { name: 'failed writes at a busy node',    source: 'bad-disks',        weight: 50,  needs: ['successor'], variants: FAILED_WRITES, drawnIn: PROGRAMS },
   { name: 'a node with slow links',          source: 'bad-networks',     weight: 0,   needs: [],            variants: LATE_MESSAGES },
-  { name: 'faults right after acknowledgements', source: 'bad-networks', weight: 40,  needs: ['successor', 'peer-messages'], variants: AFTER_ACKNOWLEDGEMENTS },
+  { name: 'faults right after acknowledgements', source: 'bad-networks', weight: 40,  needs: [...ELECTIONS, 'peer-messages'], variants: AFTER_ACKNOWLEDGEMENTS },
   { name: 'many updates in flight',          source: 'busy-load',        weight: 0,   needs: ['leader'],    variants: BUSY_EPISODES },
   { name: 'crashes at file operations',      source: 'crash-points',     weight: 50,  needs: [],            variants: CRASH_POINTS, drawnIn: PROGRAMS },
   { name: 'pauses at many functions',        source: 'thread-pauses',    weight: 0,   needs: ['functions'], variants: races.THREAD_RACES },
   { name: 'late updates of a replica',       source: 'bare-quorums',     weight: 0,   needs: ['no-leader'], variants: races.CONTESTED_REPLICAS },
-  { name: 'rival candidates',                source: 'other-scenarios',  weight: 215, needs: ['leader'],    variants: RIVAL_CANDIDATES, drawnIn: ['no-disk'] },
+  { name: 'rival candidates',                source: 'other-scenarios',  weight: 215, needs: ['leader', 'unsteered'], variants: RIVAL_CANDIDATES, drawnIn: ['no-disk'] },
   { name: 'lost votes',                      source: 'other-scenarios',  weight: 215, needs: ['leader'],    variants: LOST_VOTES, drawnIn: ['messages'] },
   { name: 'scripted faults at the leader',   source: 'other-scenarios',  weight: 100, needs: [],            variants: scripted.sampleScriptedScenarios, drawnIn: ['servers'] },
   { name: 'traitors',                        source: 'other-scenarios',  weight: 380, needs: ['traitors'],  variants: TRAITORS },

@@ -121,7 +121,7 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   // Entries that are overwritten, and return or count as committed.
   scenario('a leader with a minority', ['cut'], ['successor'], [[MINORITY_LEADS]]),
   // Wrong votes, logs that are matched wrongly, and commits that come too early.
-  scenario('several leaders in a row', ['cut'], ['successor', 'episodes'], [STANDARD_LEADER_CHANGES]),
+  scenario('several leaders in a row', ['cut'], ['successor', 'episodes', 'unsteered'], [STANDARD_LEADER_CHANGES]),
   // A forgotten vote.
   scenario(
     'crashes in elections',

@@ -58,17 +58,28 @@ export function imaginaryPool(
 }
 
 /** The catalogue with a simulator that takes any server for a Linux program, and loads none. Its runs must be imaginary. */
-export function withImaginaryServers(catalogue: Catalogue): Catalogue {
+export function withImaginaryServers(catalogue: Catalogue, { areSteered = false } = {}): Catalogue {
+  const cut = { able: true, steers: areSteered } as const;
   const abilities = () => simBackend.abilities(findPlugin('system', 'raft', catalogue.systems));
   const sim: Backend = {
     name: 'sim',
     traits: SIMULATED_TRAITS,
-    abilities: async () => ({ ...(await abilities()), pause: { able: true, ofThreads: true }, reset: { able: true } }),
+    abilities: async () => ({
+      ...(await abilities()),
+      pause: { able: true, ofThreads: true },
+      reset: { able: true },
+      cut,
+    }),
     unavailable: async () => undefined,
     programHash: async () => 'imagined',
     start: () => Promise.reject(new Error('an imaginary server cannot start')),
   };
   return { ...catalogue, backends: new Map([['sim', sim]]) };
+}
+
+/** The names of the scripts that the run plays. */
+export function casesIn({ nemeses }: RunOptions): string[] {
+  return nemeses.flatMap(({ name, options }) => (name === 'raft-steps' ? String(options.name ?? 'by lot') : []));
 }
 
 function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary {
@@ -77,10 +88,12 @@ function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary
   const faults = Object.fromEntries(['kill', 'pause'].map((kind) => [kind, { injected: 1, confirmed: 1, ok: 50 }]));
   const isStored = keeps === 'always' ? ending !== 'excused' : keeps === 'failed' && typeof ending !== 'string';
   const atUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1000;
+  const cases = casesIn(options).map((name) => ({ name, result: 'passed' as const, elections: 3 }));
   const summary: RunSummary = {
     ...run,
     counts: { ...counts, ok: 100, faults },
     ...(number && { number }),
+    ...(cases.length > 0 && ending === 'valid' && { cases }),
     ...(isStored && { runId: `run-${hash}` }),
     ...(request.observes === 'situations' && { situations: [`${options.nodes} nodes`, `${hash % 20}`] }),
     ...(request.observes === 'moments' && { moments: [{ atUs, node: 'n1', name: 'Step', isLeader: true }] }),

@@ -20,6 +20,9 @@ import { huntedBy, memoryFor } from './recall.js';
 /** Begins the name under which the crashes at a file operation count as tried. */
 export const FILE_OPERATION_TRIED = 'crash at ';
 
+/** The same for a case of the conformance suite. It counts as played once it has passed. */
+export const CASE_TRIED = 'case ';
+
 /** The room of each part of the memory. Together they stay under 2 MB. What is oldest makes way. */
 const MOST_BYTES = { points: 800_000, episodes: 500_000, tried: 400_000, played: 100_000, situations: 50_000 } as const;
 
@@ -72,13 +75,16 @@ function triesIn(record: CampaignRecord, log: NightLog): { tried: Record<string,
   const { tried, inconclusive = {} } = record.sources ?? log;
   const standard = scenarioOutcomesOf(record).filter(({ outcome }) => outcome === 'ran' || outcome === 'ineffective');
   const files = Object.entries(triedFilesOf(record.fileOperations));
+  const cases = record.conformance?.cases.filter(({ tries }) => tries) ?? [];
   return {
     tried: sumByName([
       tried,
+      Object.fromEntries(cases.map(({ name }) => [CASE_TRIED + name, 1])),
       Object.fromEntries(standard.map(({ name }) => [name, 1])),
       Object.fromEntries(files.map(([name, crashes]) => [FILE_OPERATION_TRIED + name, crashes])),
     ]),
     played: [
+      ...cases.flatMap(({ name, result }) => (result === 'passed' ? CASE_TRIED + name : [])),
       ...standard.flatMap(({ name, outcome }) => (outcome === 'ran' ? name : [])),
       ...log.scenarios.flatMap(({ names }) => names).filter((name) => (tried[name] ?? 0) > (inconclusive[name] ?? 0)),
     ],

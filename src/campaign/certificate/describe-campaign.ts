@@ -1,7 +1,9 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { suiteOf } from '../../results/properties/cases.js';
 import { judgedRuns, sumByBackend, sumCounts } from '../../results/report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
+import { suiteSchema } from '../../results/store/suite.js';
 import { testedBuildSchema } from '../../results/store/tested.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../../results/verdict/status-alone.js';
@@ -46,6 +48,7 @@ export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true)
       never,
       ...(reach.ofMessages && { situations: reach.classes.filter(({ times }) => times > 0).map(({ name }) => name) }),
     },
+    conformance: suiteSchema.optional().parse(suiteOf(campaign)),
     sources: sourceRows(campaign),
     usersPlugins: campaign.usersPlugins,
     build: testedBuildSchema.optional().parse(campaign.build),

@@ -1,4 +1,5 @@
 // The first screen of a certificate: whether to ship, which build was tested under which faults, and what holds.
+
 import { count, enumerated } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { shortHash } from '../../core/kernel/program-hash.js';
@@ -9,6 +10,7 @@ import type { PropertyRow } from '../../results/store/properties.js';
 import { caveatRows, describeMark } from '../../results/words/describe-caveats.js';
 import { describeFaultsTested } from '../../results/words/describe-faults-tested.js';
 import { describeWhere } from '../../results/words/describe-result.js';
+import { describeCases, SUITE_HEADING } from '../../results/words/describe-suite.js';
 import { faultNameOf } from '../../results/words/fault-names.js';
 import { PLUGIN_PREFIX, WHOLE_PROGRAM_PREFIX } from './current-build.js';
 import type { Certificate } from './schema.js';
@@ -42,6 +44,7 @@ function answersOf(certificate: Certificate): (readonly [name: string, text: str
   return [
     ['Build', describeBuild(certificate)],
     ['Faults', describeFaultsTested(certificate.faults).replace(/^Faults: /, '')],
+    ...(certificate.conformance ? [[SUITE_HEADING, describeCases(certificate.conformance)] as const] : []),
     ...(partly.length > 0 ? [['Checked in part', `${enumerated(partly)}.`] as const] : []),
     ['Not checked', describeGaps(certificate)],
     ...(findings > 0

@@ -2,6 +2,7 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { printable } from '../../core/kernel/printable.js';
 import { shortHash } from '../../core/kernel/program-hash.js';
+import { casesSection } from '../../results/report/campaign/cases-section.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
 import { episodeSourcesSection, SOURCES_HEADING } from '../../results/report/campaign/sources-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
@@ -14,6 +15,7 @@ import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
+import { caseLines, SUITE_HEADING } from '../../results/words/describe-suite.js';
 import {
   optionRows,
   skippedCheckLines,
@@ -47,6 +49,7 @@ export function renderCertificateText(certificate: Certificate): string {
       ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
       : []),
     ...textSection('The properties in detail', certificate.properties?.flatMap(definitionLines) ?? []),
+    ...textSection(SUITE_HEADING, caseLines(certificate.conformance, { hasRules: true })),
     ...textSection(SOURCES_HEADING, certificate.sources?.map(describeSource) ?? []),
     ...textSection('Not tested', notTested),
     ...textSection(
@@ -92,7 +95,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
 <h1>${verdictSign(certificate.verdict)}<span>${word}</span></h1>
 ${properties ? openingMarkup(certificate) : html`<p class="lead">${certificate.statement}</p>${limits}`}
 </div></header>
-<main class="column">${properties && html`${propertiesSection(properties)}<section id="limits"><h2>Limits</h2>${limits}</section>`}
+<main class="column">${properties && html`${propertiesSection(properties)}<section id="limits"><h2>Limits</h2>${limits}</section>`}${casesSection(certificate.conformance, { isOpen: true })}
 <section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>${scopeSections(certificate)}
 <section id="faults"><h2>Faults</h2>${table(
       ['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'],

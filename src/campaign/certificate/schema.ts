@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { UNKNOWN_REASONS } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
 import { propertyRowSchema } from '../../results/store/properties.js';
+import { suiteSchema } from '../../results/store/suite.js';
 import { testedBuildSchema, testedOptionsSchema } from '../../results/store/tested.js';
 import { usersPluginsSchema } from '../../results/store/users-plugins.js';
 
@@ -39,6 +40,9 @@ export const certificateSchema = z
       .array(propertyRowSchema)
       .optional()
       .describe('What holds, and on how much evidence. Absent in certificates of older versions.'),
+    conformance: suiteSchema
+      .optional()
+      .describe('The cases of the conformance suite. Only for Raft, and absent in certificates of older versions.'),
     caveats: z
       .array(z.string())
       .optional()

@@ -5,6 +5,7 @@ import type { Verdict } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
+import { casesLackingFor } from '../../results/properties/cases.js';
 import { isRenderedFrom } from '../../results/report/rendered-from.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
@@ -191,7 +192,9 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
   for (const name of new Set(names.map((each) => each.name))) {
     const row = certificate.properties?.find((each) => each.name === name);
     const { runs = {}, evidence = {} } = campaign.properties?.find((each) => each.name === name) ?? {};
-    const isTrue = runs.broken ? row?.status === 'broken' : row?.status !== 'holds' || (runs.held && !runs.undecided);
+    const isTrue = runs.broken
+      ? row?.status === 'broken'
+      : row?.status !== 'holds' || (runs.held && !runs.undecided && !casesLackingFor(name, campaign));
     if (!isTrue || !isDeepStrictEqual([row?.runs, row?.evidence], [runs, evidence]))
       changes.push(`properties: the certificate and ${CAMPAIGN_FILES.json} differ on ${name}.`);
   }

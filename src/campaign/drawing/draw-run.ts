@@ -190,6 +190,7 @@ export class RunDrawer {
       !hasLeader && run.nodes >= 3 && 'no-leader',
       await possible.treason(),
       !this.target.limitsCrashes && 'any-crashes',
+      !this.target.isSteered && 'unsteered',
     ];
     return { has: (need) => met.includes(need), possible };
   }

@@ -8,12 +8,13 @@ import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { planRun } from '../../run/plan/plan-run.js';
+import { CONFORMANCE_CASES, type ConformanceCase } from '../../scenarios/conformance/index.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { checkedScenario } from './checked-scenario.js';
 import { chosenEntryFor } from './chosen-nemeses.js';
 import { RunDrawer } from './draw-run.js';
 import { drawNemesis } from './draw-steps.js';
-import { type ClusterShape, variantsOf } from './scenario-table.js';
+import { type ClusterShape, CONFORMANCE, variantsOf } from './scenario-table.js';
 import type { GivenOptions } from './target.js';
 import { usersScenariosOf } from './users-plugins.js';
 
@@ -26,6 +27,16 @@ const MAX_DRAWINGS = 10;
 /** A scenario's name as one word of a command line: `a-rolling-restart`. */
 export function scenarioArgument(name: string): string {
   return name.replaceAll(' ', '-');
+}
+
+/** The cases that `assay run --scenario` plays under this name. None if the user has a scenario of that name. */
+export function casesNamed(name: string, { scenarios, broken = [] }: Catalogue): readonly ConformanceCase[] {
+  const users = [
+    ...(scenarios?.keys() ?? []),
+    ...broken.flatMap(({ kind, names }) => (kind === 'scenarios' ? names : [])),
+  ];
+  if (users.some((own) => scenarioArgument(own) === scenarioArgument(name))) return [];
+  return CONFORMANCE_CASES.filter((each) => name === CONFORMANCE || each.name === scenarioArgument(name));
 }
 
 /**
@@ -73,7 +84,9 @@ function findScenario(name: string, catalogue: Catalogue): Scenario {
   if (broken) throw broken.error;
   const builtIn = BUILT_IN_SCENARIOS.find((each) => isMeant(each.name));
   if (builtIn) return builtIn;
-  const names = [...users, ...BUILT_IN_SCENARIOS].map((each) => scenarioArgument(each.name));
+  const names = [...users, ...BUILT_IN_SCENARIOS, { name: CONFORMANCE }, ...CONFORMANCE_CASES].map((each) =>
+    scenarioArgument(each.name),
+  );
   throw new AssayError('unknown-name', `there is no scenario "${name}"`, didYouMean(scenarioArgument(name), names));
 }
 

@@ -47,7 +47,7 @@ export class RunFeasibility {
     const { without = [] } = givenOptions;
     const planned = (run: RunOptions) => planRun(run, catalogue).catch(() => undefined);
     const kinds: FaultKind[] = [];
-    const all = [...catalogue.nemeses.keys()].map((name) => ({ name, options: {} }));
+    const all = [...catalogue.nemeses].flatMap(([name, { script }]) => (script ? [] : { name, options: {} }));
     for (const { name, options } of givenOptions.nemeses ?? all) {
       if (without.includes(name)) continue;
       const plan = await planned({ ...target.plain(0), nemeses: [{ name, options, ifPossible: true }] });
@@ -71,6 +71,13 @@ export class RunFeasibility {
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
     const key = JSON.stringify([name, options]);
     return getOrAdd(this.answers, key, () => this.ask({ name, options, ifPossible: true }));
+  }
+
+  /** Whether a correct system with the user's options always survives faults of this kind. */
+  tolerates(kind: FaultKind): boolean {
+    const options = this.target.chosenOptions();
+    const intolerable = this.intolerable(options);
+    return intolerable !== 'any' && !intolerable.includes(kind) && !this.target.system.mayFailUnder?.(options)[kind];
   }
 
   /** Which traitors the runs can have. */

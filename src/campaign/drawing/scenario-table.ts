@@ -20,6 +20,12 @@ export interface ClusterShape {
 /** The source that gives a turn to the scenarios that were written for other kinds of cluster. */
 export const OTHER_SCENARIOS = 'other-scenarios';
 
+/** The source of the cases of the conformance suite, and their name for `assay run --scenario`. */
+export const CONFORMANCE = 'conformance';
+
+/** The source that draws the steps of such cases by lot. */
+export const LOT_SOURCE = 'by-lot';
+
 /** The source of the scenario that `--nemesis` adds. */
 export const CHOSEN_SOURCE = 'chosen-nemeses';
 

@@ -49,6 +49,8 @@ export class TargetSystem {
   timing: Calibration | undefined;
   /** Whether Assay sees functions of the program. That is assumed until a run shows otherwise. */
   showsFunctions = true;
+  /** Whether a hunt leads the cluster through elections with the conformance suite and with steps by lot. */
+  isSteered = false;
   private areCrashesLimited: boolean | undefined;
 
   constructor(

@@ -7,6 +7,7 @@ import type { RunSummary } from '../runs/run-summary.js';
 import { pointOfFunction, pointOfHash, pointOfSign } from '../unusual/points.js';
 import { tallyNamesOf } from './episodes/episode-source.js';
 import { episodeIn, suitsAnyBuild } from './episodes/remembered.js';
+import { warningsToFollow } from './follow-ups/continuations.js';
 import { namesOf } from './follow-ups/follow-warnings.js';
 import type { Search } from './search.js';
 import type { Plan, Source, Turn, TurnRuns } from './source.js';
@@ -40,6 +41,7 @@ class NightLogger implements Source {
     const { log } = this;
     const [run] = made;
     for (const each of made) this.countTime(each);
+    if (plan.isSteered) return;
     if (!this.search.episodes && !run.stoppedBy) this.countScenarios(plan, run);
     const episodes = [...this.rareEpisodesOf(run), ...this.openLeadsOf(run)].filter(suitsAnyBuild);
     log.episodes = [...log.episodes, ...episodes].slice(-MOST_EPISODES);
@@ -96,7 +98,7 @@ class NightLogger implements Source {
 
   /** One episode for each kind of warning. The memory drops it if some night has followed that kind. */
   private openLeadsOf({ options, yields, warned = [] }: RunSummary): RememberedEpisode[] {
-    return warned.flatMap((warning) => {
+    return warningsToFollow(warned, this.search.drawer.target).flatMap((warning) => {
       const lead = namesOf(warning).at(-1);
       const index = yields?.episodes.findIndex(({ endUs = Infinity }) => warning.atUs <= endUs) ?? -1;
       const number = episodeNumbers(options)[index];

@@ -18,6 +18,7 @@ import type { Requirement } from './requirement.js';
 import { teaches } from './run-overlap.js';
 import type { Search } from './search.js';
 import type { HuntContext, Plan, Source, Turn, TurnRuns } from './source.js';
+import { SteeredRuns } from './sources/conformance.js';
 import { sharedEpisodes } from './sources/episodes.js';
 import { lastingFaults } from './sources/lasting-faults.js';
 import { missingEpisodes } from './sources/missing-evidence.js';
@@ -32,7 +33,7 @@ import { standardRuns } from './sources/standard-runs.js';
 import { testCommandRuns } from './sources/test-commands.js';
 
 /** The sources, in the order in which they are asked. Each is undefined for a cluster that cannot have it. */
-const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
+const SOURCES: readonly ((search: Search, steered: SteeredRuns | undefined) => Source | undefined)[] = [
   requiredRuns,
   missingEpisodes,
   repeatsAlone,
@@ -40,6 +41,7 @@ const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
   openingRuns,
   standardRuns,
   ownPlugins,
+  (_, steered) => steered,
   standardAgain,
   lastingFaults,
   otherScenarios,
@@ -64,6 +66,7 @@ interface PlannerOptions {
 
 /** Chooses every run of a hunt or a certification on one cluster. The campaign says when to stop. */
 export class Planner {
+  readonly steered: SteeredRuns | undefined;
   private readonly search: Search;
   private readonly sources: readonly Source[];
   /** The real time that the search had taken before it was resumed. */
@@ -87,10 +90,14 @@ export class Planner {
     );
     const standard = new PlayedScenarios(state.classics, drawer, state.lastRun > 0, remembered);
     this.earlierMs = record.wallMs;
-    this.search = { ...hunt, record, overlap, avoidance, remembered, standard, episodes };
-    this.sources = [cluster.pace?.(record), ...first, ...SOURCES.map((sourceOf) => sourceOf(this.search))].filter(
-      (source) => source !== undefined,
-    );
+    const shared = { ...hunt, record, overlap, avoidance, remembered, standard, episodes };
+    this.steered = hunt.suite && new SteeredRuns(shared, hunt.suite);
+    this.search = { ...shared, steeredTurns: this.steered?.opening.length ?? 0 };
+    this.sources = [
+      cluster.pace?.(record),
+      ...first,
+      ...SOURCES.map((sourceOf) => sourceOf(this.search, this.steered)),
+    ].filter((source) => source !== undefined);
   }
 
   /** One for each run. They end only if the cluster does not start, or the time is up before it is measured. */
@@ -120,7 +127,8 @@ export class Planner {
       if (!environment.budget.hasTime() || !this.mayGoOn() || !(await cluster.measure?.(peek))) return undefined;
     }
     // A script depends on no run in progress.
-    const isReady = () => turn.script !== undefined || (episodes?.isReady(turn.number) ?? true);
+    const isReady = () =>
+      turn.script !== undefined || [episodes, this.steered].every((each) => each?.isReady(turn.number) ?? true);
     return { ...this.unitOf(turn), isReady };
   }
 
@@ -152,7 +160,7 @@ export class Planner {
       propose: async (before) => {
         if (before === undefined || planned === undefined) {
           const plan = await this.plan(turn);
-          const { origins: _, ...own } = plan;
+          const { origins: _, isSteered: __, ...own } = plan;
           const request = {
             ...USUAL_REQUEST,
             title: `run ${turn.number}`,

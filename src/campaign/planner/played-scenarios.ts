@@ -1,3 +1,4 @@
+import type { ClusterTrait } from '../../core/contracts/scenario.js';
 import { countEpisodes } from '../../results/store/run-record.js';
 import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
 import { ALL_STANDARD_SCENARIOS, STANDARD_SCENARIOS, type StandardScenario } from '../../scenarios/standard.js';
@@ -24,11 +25,17 @@ export class PlayedScenarios {
     private readonly remembered: Remembered,
   ) {
     if (state && !remembered.isEmpty) state.earlier ??= state.unplayed.filter((name) => remembered.hasPlayed(name));
-    if (!state || drawer.target.givenOptions.episodes) return;
-    // Other hunts draw such faults often enough, and should not seem to lack them.
-    const ofEpisodes = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes('episodes')).map(({ name }) => name);
-    state.unplayed = state.unplayed.filter((name) => !ofEpisodes.includes(name));
-    state.all &&= state.all.filter((name) => !ofEpisodes.includes(name));
+    // Other hunts draw such faults often enough.
+    if (!drawer.target.givenOptions.episodes) this.forgetThoseNeeding('episodes');
+  }
+
+  /** The hunt has something else in place of the standard scenarios that need this trait, and should not seem to lack them. */
+  forgetThoseNeeding(trait: ClusterTrait): void {
+    const { state } = this;
+    if (!state) return;
+    const replaced = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes(trait)).map(({ name }) => name);
+    state.unplayed = state.unplayed.filter((name) => !replaced.includes(name));
+    state.all &&= state.all.filter((name) => !replaced.includes(name));
   }
 
   /** The standard scenarios that the cluster can have. */

@@ -2,8 +2,10 @@ import type { Scenario } from '../../core/contracts/scenario.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { CampaignRun } from '../../results/store/campaign-record.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import type { ConformanceCase } from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import type { RunRequest } from '../runs/run-request.js';
+import type { Suite } from './suite.js';
 
 /** A run that a certification cannot do without, whatever its search finds. */
 export type Requirement =
@@ -13,6 +15,14 @@ export type Requirement =
   | { readonly kind: 'run'; readonly run: RequiredRun; readonly after?: CampaignRun }
   // A stored run again, with the same seed and faults.
   | { readonly kind: 'stored-run'; readonly run: CampaignRun }
+  // Cases of the conformance suite.
+  | {
+      readonly kind: 'cases';
+      readonly suite: Suite;
+      readonly batch: readonly ConformanceCase[];
+      readonly title: string;
+      readonly seed: number;
+    }
   // A user's scenario. The `drawer` has the user's plugins, and `unmeasured` suits a cluster of unknown pace.
   | {
       readonly kind: 'scenario';

@@ -15,4 +15,6 @@ export interface Search extends HuntContext {
   readonly standard: PlayedScenarios;
   /** Undefined if the runs have no episodes. */
   readonly episodes: EpisodeMemory | undefined;
+  /** How many turns of a server's opening go to the conformance suite and the lot. */
+  readonly steeredTurns: number;
 }

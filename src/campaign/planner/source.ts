@@ -6,6 +6,7 @@ import type { RunRequest } from '../runs/run-request.js';
 import type { RunSummary, RunWithWarning } from '../runs/run-summary.js';
 import type { TimeBudget } from '../runs/time-budget.js';
 import type { Requirement } from './requirement.js';
+import type { Suite } from './suite.js';
 
 /** Proposes runs to the planner, which takes each from the first source that has one. */
 export interface Source {
@@ -39,6 +40,8 @@ export type TurnRuns = readonly [RunSummary, ...RunSummary[]];
 export interface Plan extends Pick<RunRequest, 'options'>, Partial<Omit<RunRequest, 'options'>> {
   /** One for each episode, or for each scenario of a run without episodes. Default: none. */
   readonly origins?: readonly Origin[];
+  /** Whether it plays cases or steps by lot. Its faults and load suit nothing else, so no run varies it. Default: false. */
+  readonly isSteered?: boolean;
 }
 
 /** The names under which something counts as tried. */
@@ -74,4 +77,6 @@ export interface HuntContext {
   readonly drawer: RunDrawer;
   readonly state: HuntState;
   readonly shards: number;
+  /** Only for a hunt whose system some backend can steer. */
+  readonly suite?: Suite | undefined;
 }

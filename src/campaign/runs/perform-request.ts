@@ -217,6 +217,7 @@ function summaryOf(
     },
     ...(isLate && !run.stoppedBy && { stoppedBy: 'budget' as const }),
     ...(record.error && { error: record.error }),
+    ...(record.cases && { cases: record.cases }),
     ...(request.number && { number: request.number }),
     ...(!judgesService && { judgesService }),
     failures,

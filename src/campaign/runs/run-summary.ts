@@ -59,6 +59,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly error?: RunRecord['error'];
   /** The code of its nodes and plugins, before and after it. */
   readonly builds?: readonly CodeHashes[];
+  readonly cases?: RunRecord['cases'];
   readonly situations?: readonly string[];
   /** The situations of Raft that the messages between its servers showed. */
   readonly reach?: CampaignCoverage | undefined;
@@ -99,6 +100,8 @@ export interface RunWithWarning {
   readonly peer?: NodeId | undefined;
   /** Default: leaders are cut off, or nobody hears `node`. */
   readonly followUp?: FollowUpName | undefined;
+  /** Whether the nodes' messages departed from Raft in that step. Default: false. */
+  readonly isDeparture?: boolean;
   /** The template of the error that `node` has logged. A hunt follows each only once. */
   readonly sign?: string | undefined;
   /** Whether the follow-up may hand the leadership to `node`. The planner finds that out. */

@@ -20,6 +20,7 @@ import { readCampaign } from '../../results/store/open-campaign.js';
 import { asWriteError, type ResultsStore } from '../../results/store/results.js';
 import { SCHEDULE_FILE } from '../../results/store/schedule-file.js';
 import { sumOfSources } from '../../results/store/sources.js';
+import { joinSuites } from '../../results/store/suite.js';
 import { sumOfTimes } from '../../results/store/time-spent.js';
 import { caveatsOf, sumOfCaveats } from '../../results/verdict/caveats.js';
 import { sameFailure } from '../../results/verdict/failure.js';
@@ -118,6 +119,7 @@ export async function mergeShards(
     fileOperations: sumOfFileOperations(parts.map(({ fileOperations }) => fileOperations)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     ...(parts.some(({ sources }) => sources) && { sources: sumOfSources(parts.map(({ sources }) => sources)) }),
+    conformance: joinSuites(parts.map(({ conformance }) => conformance)),
     assertions: joinTallies(parts.map(({ assertions }) => assertions)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),
     signs: parts.reduce<CampaignRecord['signs']>((sum, { signs }) => (signs ? addSigns(sum, signs) : sum), undefined),

@@ -71,7 +71,7 @@ function renderInventory(inventory: PluginInventory): string {
   return lines.join('\n');
 }
 
-function scenarioLines({ scenarios, builtInScenarios }: PluginInventory): string[] {
+function scenarioLines({ scenarios, builtInScenarios, cases }: PluginInventory): string[] {
   const builtIn = `built in: ${builtInScenarios.map(scenarioArgument).join(', ')}`;
   return [
     `${colours.bold('Scenarios')}, for \`assay run SYSTEM --scenario NAME\`:`,
@@ -80,6 +80,9 @@ function scenarioLines({ scenarios, builtInScenarios }: PluginInventory): string
       ...(each.needs.length > 0 ? [`    needs ${each.needs.join(', ')}`] : []),
     ]),
     ...(builtIn.match(/\S.{0,110}(?= |$)/g) ?? []).map((line, index) => `${index === 0 ? '  ' : '    '}${line}`),
+    '',
+    `${colours.bold('Cases')} of the conformance suite, for \`--scenario NAME\`; \`--scenario conformance\` plays all:`,
+    ...cases.map(({ name, rule, section }) => heading({ name, description: `${rule} (${section})` })),
   ];
 }
 

@@ -91,7 +91,7 @@ export function addRunCommand(program: Command, session: Session): void {
     )
     .option(
       '--scenario <name>',
-      'play one scenario instead of --nemesis, in a run that is drawn from the seed as in a hunt',
+      'play one scenario or one case of the conformance suite instead of --nemesis; conformance plays all cases',
     )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
     .addOption(recoveryFlag())
@@ -143,9 +143,9 @@ export function addRunCommand(program: Command, session: Session): void {
     .action(async (systemName: string, flags: RunFlags) => {
       const catalogue = await loadPlugins(session);
       const given = runOptions(systemName, flags, command, catalogue);
-      const options =
-        flags.scenario === undefined ? given : await withScenario(flags.scenario, given, command, catalogue);
-      await performRun(options, catalogue, new ResultsStore(flags.results), session);
+      const store = new ResultsStore(flags.results);
+      if (flags.scenario === undefined) await performRun(given, catalogue, store, session);
+      else await performScenario(flags.scenario, given, command, { catalogue, store }, session);
     });
 }
 
@@ -203,12 +203,13 @@ const FLAG_OF_DRAWN = {
   nodeClients: 'nodeClients',
 } as const satisfies Partial<Record<keyof RunOptions, keyof RunFlags>>;
 
-async function withScenario(
+async function performScenario(
   name: string,
   given: RunOptions,
   command: Command,
-  catalogue: Catalogue,
-): Promise<RunOptions> {
+  { catalogue, store }: { readonly catalogue: Catalogue; readonly store: ResultsStore },
+  session: Session,
+): Promise<void> {
   const isTyped = (flag: keyof RunFlags) => command.getOptionValueSource(flag) === 'cli';
   const { system, systemOptions, backend, startTimeoutMs, checkBudgetMs, seed } = given;
   const withTraitors = isTyped('mostFaulty') ? given.mostFaulty : undefined;
@@ -219,19 +220,30 @@ async function withScenario(
       'Remove one of the two flags.',
     );
   }
-  const { drawNamedScenario } = await import('../../campaign/drawing/one-scenario.js');
+  const { casesNamed, drawNamedScenario } = await import('../../campaign/drawing/one-scenario.js');
   const nodes = isTyped('nodes') ? given.nodes : undefined;
   const workload = isTyped('workload') ? { name: given.workload, options: given.workloadOptions } : undefined;
-  const drawn = await drawNamedScenario(
-    name,
-    { system, systemOptions, backend, nodes, workload, startTimeoutMs, withTraitors },
-    catalogue,
-    seed,
-  );
+  const givenOptions = { system, systemOptions, backend, nodes, workload, startTimeoutMs, withTraitors };
   const typed = Object.entries(FLAG_OF_DRAWN).flatMap(([option, flag]) =>
     isTyped(flag) ? [[option, given[option as keyof RunOptions]]] : [],
   );
-  return { ...given, ...drawn, checkBudgetMs, ...Object.fromEntries(typed) };
+  const withFlags = (drawn: RunOptions): RunOptions => ({
+    ...given,
+    ...drawn,
+    checkBudgetMs,
+    ...Object.fromEntries(typed),
+  });
+  const cases = casesNamed(name, catalogue);
+  if (cases.length > 0) {
+    const { performCases } = await import('../perform-cases.js');
+    await performCases({ cases, givenOptions, seed, withFlags }, { catalogue, store }, session);
+  } else
+    await performRun(
+      withFlags(await drawNamedScenario(name, givenOptions, catalogue, seed)),
+      catalogue,
+      store,
+      session,
+    );
 }
 
 function withPlace(text: string, earlier: readonly string[] | undefined): string[] {

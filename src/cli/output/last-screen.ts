@@ -1,7 +1,9 @@
 // The summary of a valid campaign: what holds, and what the user should act on. `--verbose` and the report have the rest.
+
 import { stripVTControlCharacters } from 'node:util';
 import { count, grouped } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import { suiteOf } from '../../results/properties/cases.js';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { renderProperties } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
@@ -13,6 +15,7 @@ import { caveatRows } from '../../results/words/describe-caveats.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../../results/words/describe-faults-tested.js';
 import { joinByReason } from '../../results/words/describe-left-out.js';
 import { describeSetAside, describeUnavailable, describeWhere } from '../../results/words/describe-result.js';
+import { describeSuite } from '../../results/words/describe-suite.js';
 
 export const SCREEN = { lines: 24, columns: 80 } as const;
 
@@ -39,8 +42,10 @@ export interface ScreenParts {
 export function lastScreen(record: CampaignRecord, parts: ScreenParts): string[] {
   const { opening, news, closing } = parts;
   const setAside = describeSetAside(record);
+  const suite = describeSuite(suiteOf(record));
   const facts = [
     describeFaultsTested(confirmedFaultsOf(record), SCREEN.columns),
+    ...(suite ? wrap(suite, SCREEN.columns).split('\n') : []),
     `Tested ${describeWhere(record.backends)}. The report has the limits.`,
     ...(setAside ? wrap(setAside, SCREEN.columns).split('\n') : []),
   ];

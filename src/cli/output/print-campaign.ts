@@ -16,6 +16,7 @@ import { withoutJson } from '../../core/kernel/log-lines.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { shellQuote } from '../../core/kernel/quote.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+import { suiteOf } from '../../results/properties/cases.js';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { isCertification } from '../../results/report/campaign/kind.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
@@ -79,6 +80,7 @@ import {
 } from '../../results/words/describe-result.js';
 import { describeSituations } from '../../results/words/describe-situations.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
+import { caseLines, describeSuite } from '../../results/words/describe-suite.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
 import { withoutNpxDownload } from '../../results/words/stored-command.js';
@@ -169,6 +171,8 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   // Name the campaign by its folder, not its id, so that the command also finds one that `--results` put elsewhere.
   const continuation = resume && `${resume} ${pathArgument(folder)}${keepsResults}`;
   const coverage = [
+    describeSuite(suiteOf(record)),
+    ...(verbose ? caseLines(suiteOf(record)).map((line) => `  ${line}`) : []),
     describeAvoided(record),
     describeReadings(record),
     ...describeSituations(record, verbose),

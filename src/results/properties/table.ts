@@ -1,8 +1,10 @@
 // The table of properties, with which every summary, page and certificate opens.
+
 import type { Property } from '../../core/contracts/property.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { PropertyCount, PropertyRow, PropertyStatus } from '../store/properties.js';
+import { casesLackingFor } from './cases.js';
 import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
 import type { JudgedRun } from './claim.js';
 import { countProperties, propertyCountsOf } from './count.js';
@@ -22,9 +24,12 @@ export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
 
 /** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
 export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
-  return tableOf(propertyCountsOf(campaign), true).filter(
-    ({ status }) => campaign.properties !== undefined || status === 'broken',
-  );
+  return tableOf(propertyCountsOf(campaign), true)
+    .filter(({ status }) => campaign.properties !== undefined || status === 'broken')
+    .map((row) => {
+      const lacks = row.status === 'holds' && casesLackingFor(row.name, campaign);
+      return lacks ? { ...row, status: 'partly', summary: `${row.summary}; ${lacks}` } : row;
+    });
 }
 
 function tableOf(counts: readonly PropertyCount[], isOfManyRuns: boolean): PropertyRow[] {

@@ -1,6 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration } from '../../core/kernel/units.js';
+import { suiteOf } from '../properties/cases.js';
 import { propertiesOfCampaign } from '../properties/table.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { REPORT_FILE } from '../store/results.js';
@@ -15,6 +16,7 @@ import { sourceRows } from '../words/describe-sources.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
 import { bugsSection } from './campaign/bugs-section.js';
+import { casesSection } from './campaign/cases-section.js';
 import { caveatsSection } from './campaign/caveats-section.js';
 import { changeSection } from './campaign/change-section.js';
 import { failuresSection } from './campaign/failures-section.js';
@@ -47,7 +49,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
 <main class="column">${propertiesSection(properties, { foldsUnbroken: verdictForCi(campaign) === 'invalid' })}
 ${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}${changeSection(campaign)}
-${testedSection(campaign)}
+${casesSection(suiteOf(campaign))}${testedSection(campaign)}
 ${knownFailuresSection(campaign)}
 ${episodeSourcesSection(sourceRows(campaign))}
 ${limitsSection(campaign)}${leftOutSection(campaign)}

@@ -1,4 +1,5 @@
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+import { suiteOf } from '../properties/cases.js';
 import { propertiesOfCampaign } from '../properties/table.js';
 import type { BugsState, BugUpdate } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
@@ -23,9 +24,10 @@ import { changeLines } from '../words/describe-change.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../words/describe-faults-tested.js';
 import { describeAllNights, describeMemoryWarning } from '../words/describe-nights.js';
 import { describeUnavailable } from '../words/describe-result.js';
+import { CASE_WORDS, describeCaseEnd, describeSuite, listedCases } from '../words/describe-suite.js';
 import { describeUnplayedScenarios } from '../words/describe-unplayed-scenarios.js';
 import { verdictWordOf } from './campaign/banner.js';
-import { kindOf } from './campaign/kind.js';
+import { isCertification, kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
 import { STATUS_SIGNS } from './properties-text.js';
 
@@ -56,6 +58,7 @@ export function renderSummary(campaign: CampaignRecord): string {
     ...[describeMemoryWarning(campaign), describeAllNights(campaign)].map((text) => text && plain(text)),
     propertiesTable(propertiesOfCampaign(campaign)),
     plain(describeScope(campaign)),
+    ...suiteBlocks(campaign),
     ...changeLines(campaign, MOST_CHANGED_FUNCTIONS).map(plain),
     ...(bugs
       ? shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) ? [] : bugBlocks(news, bugs)))
@@ -72,6 +75,17 @@ function propertiesTable(rows: readonly PropertyRow[]): Block {
     return `| ${STATUS_SIGNS[status]} | ${plain(name)} | ${plain(summary)} | ${plain(statement)}${defined} |`;
   });
   return rows.length > 0 && ['| | property | evidence | meaning |', '| --- | --- | --- | --- |', ...lines].join('\n');
+}
+
+/** One line, and for a certification the table of cases. */
+function suiteBlocks(campaign: CampaignRecord): Block[] {
+  const suite = suiteOf(campaign);
+  const lines = listedCases(isCertification(campaign) ? suite : undefined).map((row) => {
+    const result = [CASE_WORDS[row.result], describeCaseEnd(row)].filter(Boolean).join(', ');
+    return `| ${[row.name, row.rule, row.section, result].map(plain).join(' | ')} |`;
+  });
+  const head = ['| case | rule | section | result |', '| --- | --- | --- | --- |'];
+  return [plain(describeSuite(suite) ?? ''), lines.length > 0 && [...head, ...lines].join('\n')];
 }
 
 /** The faults, and what was missing on the machine. */

@@ -27,6 +27,7 @@ import {
   searchSchema,
   standardScenariosSchema,
 } from './strategy-states.js';
+import { suiteSchema } from './suite.js';
 import { testedBuildSchema, testedOptionsSchema } from './tested.js';
 import { signTalliesSchema, unusualSchema } from './unusual.js';
 import { usersPluginsSchema } from './users-plugins.js';
@@ -377,6 +378,8 @@ export const campaignRecordSchema = z.object({
   classics: standardScenariosSchema.optional(),
   /** Only for a server in the simulator. */
   sources: sourcesSchema.optional(),
+  /** Only in a hunt or a certification of a system that some backend can steer. Absent in records of older versions. */
+  conformance: suiteSchema.optional(),
   search: searchSchema.optional(),
   hunt: huntStateSchema.optional(),
   exploration: explorationStateSchema.optional(),

@@ -41,7 +41,9 @@ export const PROPERTY_STATUSES = ['holds', 'partly', 'broken', 'undecided', 'unc
 export const propertyRowSchema = propertyCountSchema.extend({
   status: z
     .enum(PROPERTY_STATUSES)
-    .describe('`holds`: no run broke it or left it undecided, and most runs with its check confirmed all of it.'),
+    .describe(
+      '`holds`: no run broke it or left it undecided, most runs with its check confirmed all of it, and no case of the conformance suite is lacking.',
+    ),
   summary: z.string().describe('The evidence, the violations or what was lacking, in a few words.'),
 });
 

@@ -24,14 +24,18 @@ const BACKEND_NAMES: Readonly<Record<string, string>> = {
   process: 'child processes',
 };
 
+export function backendNameOf(backend: string): string {
+  return BACKEND_NAMES[backend] ?? backend;
+}
+
 /** "in the simulator and in Docker" */
 export function describeWhere(backends: readonly string[]): string {
-  return enumerated(backends.map((backend) => `in ${BACKEND_NAMES[backend] ?? backend}`));
+  return enumerated(backends.map((backend) => `in ${backendNameOf(backend)}`));
 }
 
 /** "Docker (no Docker engine answers)", for each backend that a certification would have used. */
 export function describeUnavailable({ unavailable = [] }: CampaignRecord): string[] {
-  return unavailable.map(({ backend, reason }) => `${BACKEND_NAMES[backend] ?? backend} (${reason})`);
+  return unavailable.map(({ backend, reason }) => `${backendNameOf(backend)} (${reason})`);
 }
 
 /** All that the campaign could not test, each with its reason. */

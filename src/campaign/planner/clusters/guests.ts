@@ -25,11 +25,13 @@ export async function guestCluster(hunt: HuntContext): Promise<HuntedCluster> {
     strategy: { measuredMs: budget.spentMs() - fromMs, runsPerTurn: 1 + CONTINUATIONS.length },
     pace: () => ({
       next: () => failing.shift(),
-      learn(_turn, _plan, [run]) {
-        if (!run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
+      learn(_turn, { isSteered }, [run]) {
+        if (!isSteered && !run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
       },
     }),
     fitted: (plan) =>
-      plan.options === measured.failing ? plan : { ...plan, options: sizes.fitted(plan.options, state.timing) },
+      plan.options === measured.failing || plan.isSteered
+        ? plan
+        : { ...plan, options: sizes.fitted(plan.options, state.timing) },
   };
 }

@@ -1,8 +1,8 @@
 import { CUT_IN_FLIGHT, UNEVEN_FOLLOWERS } from '../../../scenarios/busy.js';
 import { withEpisodes, withFewKeys } from '../../drawing/draw-episodes.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
+import { sparseRun } from '../../drawing/sparse-run.js';
 import { MIXED_RUNS, nameOfSize, type ProposedRun, type SourceContext } from './episode-source.js';
-import { sparseRun } from './sparse-run.js';
 
 const SHORT = { timeLimitMs: 1000, rate: 5, concurrency: 21 } as const;
 

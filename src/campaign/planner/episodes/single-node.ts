@@ -1,7 +1,7 @@
 import { possibleAuditNemeses } from '../../drawing/audits.js';
 import { type Episode, withEpisodes } from '../../drawing/draw-episodes.js';
+import { sparseRun } from '../../drawing/sparse-run.js';
 import type { ProposedRun, SourceContext } from './episode-source.js';
-import { sparseRun } from './sparse-run.js';
 
 const SHORT = { nodes: 1, timeLimitMs: 3000, rate: 20, concurrency: 6 } as const;
 

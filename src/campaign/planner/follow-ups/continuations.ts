@@ -3,6 +3,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type AuditCrash, auditNemeses } from '../../drawing/audits.js';
 import { electionMsOf } from '../../drawing/draw-ranges.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
+import type { TargetSystem } from '../../drawing/target.js';
 import type { FollowUpName, RunSummary, RunWithWarning } from '../../runs/run-summary.js';
 import type { FollowUpRun, HuntContext, WarningChooser } from '../source.js';
 import type { Continuation } from './continued-run.js';
@@ -31,12 +32,20 @@ export async function nextContinuation(
 ): Promise<FollowUpRun | undefined> {
   if (!run?.warned || !state.timing || later.length >= CONTINUATIONS.length || later.at(-1)?.verdict === 'invalid')
     return undefined;
-  const chosen = choose(await followable(run.warned, run.options, await drawer.possible()), later.length);
+  const chosen = choose(
+    await followable(warningsToFollow(run.warned, drawer.target), run.options, await drawer.possible()),
+    later.length,
+  );
   if (!chosen) return undefined;
   const { warned, turn } = chosen;
   const title = `continuation ${later.length + 1}`;
   const random = new Random(options.seed).fork(`${title} of run ${number}`);
   return { title, options: continuationOf(warned, turn)(warned, electionMsOf(state.timing), random) };
+}
+
+/** A departure from Raft needs no continuation where each case of the suite goes on to the harm. */
+export function warningsToFollow(warned: readonly RunWithWarning[], { isSteered }: TargetSystem): RunWithWarning[] {
+  return warned.filter(({ isDeparture }) => !(isSteered && isDeparture));
 }
 
 /** The follow-up run for this turn, from 0. */

@@ -27,11 +27,12 @@ export function sharedEpisodes({ drawer, state, record, remembered, avoidance, e
       const run = await avoidance.ofWholeRun(turn.number, turn.seed, planned.options);
       return { ...planned, options: episodes.withTriedFiles(run) };
     },
-    learn({ number }, _plan, made) {
+    learn({ number }, { isSteered }, made) {
       const [run] = made;
       const novel = episodes.count(number, made);
       if (state.reached.length < MAX_COVERAGE_POINTS)
         state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];
+      if (isSteered) return;
       const cameTrue = run.verdict === 'invalid' ? [] : stillRareAssertions(run.cameTrue ?? [], state.leads);
       // In the first run, everything is new.
       const varied =

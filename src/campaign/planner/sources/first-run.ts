@@ -17,8 +17,8 @@ import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { type Episode, type RunWithEpisodes, withEpisodes } from '../../drawing/draw-episodes.js';
 import { drawNemesis, withFewRounds } from '../../drawing/draw-steps.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
+import { sparseRun } from '../../drawing/sparse-run.js';
 import { MEASURED_FAULT_COUNT } from '../../runs/observers/timing.js';
-import { sparseRun } from '../episodes/sparse-run.js';
 import { steadyFaultsFor } from '../steady-runs.js';
 
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first

@@ -37,13 +37,29 @@ interface OpeningRun extends RunWithEpisodes {
 
 /** The first runs of a server, which play each standard scenario once and briefly. A later run plays those that they left out. */
 export function openingRuns(search: Search): Source | undefined {
-  const { drawer, standard, remembered, episodes } = search;
+  const { drawer, standard, remembered, episodes, steeredTurns, suite } = search;
   if (!episodes) return undefined;
   const { steps, measuring } = episodes.opening;
+  let hasPlayedScenarios = false;
+
+  /** The suite and the lot come right after the run that measures. If they find no messages, nothing waits for them. */
+  function stepAt(number: number): (typeof steps)[number] | undefined {
+    if (number <= measuring) return steps[number - 1];
+    const step =
+      number > measuring + steeredTurns
+        ? steps[number - 1 - steeredTurns]
+        : suite?.state.noMessages
+          ? 'scenarios'
+          : undefined;
+    if (step !== 'scenarios') return step;
+    const isFirst = !hasPlayedScenarios;
+    hasPlayedScenarios = true;
+    return isFirst ? step : undefined;
+  }
 
   async function draw({ number, seed }: Turn, before: EpisodeSources): Promise<OpeningRun | undefined> {
     const possible = await drawer.possible();
-    const step = steps[number - 1];
+    const step = stepAt(number);
     const all = await standard.possible();
     const unplayed = (await standard.opening()).map(({ name }) => name);
     if (step === 'first') {
@@ -59,7 +75,8 @@ export function openingRuns(search: Search): Source | undefined {
     }
     if (typeof step === 'number' && (step === 0 || !standard.ranEarlier(TWINNED_LEADER.name)))
       return { ...(await twinRun(possible, step, seed)), due: step === 0 ? [TWINNED_LEADER.name] : [] };
-    const postponed = standard.takePostponed();
+    // What is postponed must not take the turns of the suite.
+    const postponed = step === undefined && number <= measuring + steeredTurns ? [] : standard.takePostponed();
     const opened = step === 'scenarios' ? unplayed.filter((name) => !NEED_NO_PACE.includes(name)) : [];
     const due = [...new Set([...opened, ...postponed])].flatMap((name) => all.filter((each) => each.name === name));
     return due.length > 0 ? await standardEpisodes(drawer, due, seed, before) : undefined;

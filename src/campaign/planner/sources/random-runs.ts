@@ -69,7 +69,8 @@ class RandomRuns implements Source {
     return { options: await avoidance.ofWholeRun(number, seed, drawn.run), origins };
   }
 
-  learn({ number }: Turn, { origins = [] }: Plan, [run]: TurnRuns): void {
+  learn({ number }: Turn, { origins = [], isSteered }: Plan, [run]: TurnRuns): void {
+    if (isSteered) return;
     const { state, drawer, overlap } = this.search;
     const { options, verdict, situations = [] } = run;
     if (drawer.kind === 'processes') state.suspects = updateSuspects(run, state.suspects);

@@ -39,6 +39,10 @@ export function requiredRuns({ drawer: { target }, record, environment }: Search
           const options = optionsToRepeat(await new RunFolder(join(environment.store.path, runId)).readRecord());
           return { title, options, judgesService, keeps: 'always', endsEarly: true };
         }
+        case 'cases': {
+          const { suite, batch, title, seed } = required;
+          return { title, options: await suite.runOf(batch, seed), keeps: 'failed', endsEarly: true };
+        }
         case 'scenario': {
           const { scenario, drawer, seed, unmeasured } = required;
           if (target.timing) drawer.target.adapt(target.timing);
@@ -46,6 +50,9 @@ export function requiredRuns({ drawer: { target }, record, environment }: Search
           return { title: `${LEFT_OUT_SCENARIO}${scenario.name}`, options, keeps: 'failed', endsEarly: true };
         }
       }
+    },
+    learnRequired(required, run) {
+      if (required.kind === 'cases') required.suite.learn(required.batch, run);
     },
   };
 }

@@ -1,3 +1,4 @@
+import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
 import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
@@ -42,16 +43,28 @@ export function warnedIn(
 /** A check of servers' messages marks the first departure of each kind, so that a harmless kind hides no other. */
 function warnedStepsOf({ checker, suspect, marked = [] }: RunRecord['checks'][number], run: RunOptions): WarnedStep[] {
   if (suspect === undefined) return [];
+  const isDeparture = checker === RAFT_MESSAGES;
   const departures = marked.flatMap(({ reason, kind, place, fromUs: timeUs, nodes: [node, peer] = [] }) =>
     reason === 'no-safety-property' && timeUs !== undefined
-      ? [{ kind: [kind, place].filter(Boolean).join(' '), followUp: FOLLOW_UP_OF_RULE[kind], timeUs, node, peer }]
+      ? [
+          {
+            kind: [kind, place].filter(Boolean).join(' '),
+            followUp: FOLLOW_UP_OF_RULE[kind],
+            timeUs,
+            node,
+            peer,
+            isDeparture,
+          },
+        ]
       : [],
   );
   if (departures.length > 0) return departures;
   const { timeUs, node, lacksEntries } = suspect;
   if (lacksEntries) return [{ kind: checker, followUp: 'outvoting', timeUs, node }];
   const differs = run.lean && marked.some(({ reason, fromUs }) => reason === 'unrepeated-digest' && fromUs === timeUs);
-  return [differs ? { kind: 'digest', followUp: 'reading', timeUs, node } : { kind: checker, timeUs, node }];
+  return [
+    differs ? { kind: 'digest', followUp: 'reading', timeUs, node } : { kind: checker, timeUs, node, isDeparture },
+  ];
 }
 
 /** The unusual errors, and the crashes at file operations after which a node had one or had lost entries. */

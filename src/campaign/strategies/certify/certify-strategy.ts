@@ -15,6 +15,7 @@ import type { CampaignEnvironment } from '../../runs/environment.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { isRepeatedByResume, type RunSummary } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
+import type { CaseRuns } from './case-runs.js';
 import { CERTIFICATION_RULES } from './conclude-campaign.js';
 import { EpisodeProgress } from './episode-progress.js';
 import { CertificationForecast } from './forecast.js';
@@ -38,6 +39,7 @@ export class CertifyStrategy implements Strategy {
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
     private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
+    cases?: CaseRuns,
   ) {
     const { budgetMs, budget, jobs = 1 } = environment;
     // The plan in the record counts. An older version of Assay may have written it.
@@ -50,7 +52,7 @@ export class CertifyStrategy implements Strategy {
     const open = this.own.filter(({ title }) => !made.has(title));
     this.planners = new Planners(record, planned, environment);
     this.episodes = needs && planned.drawer && new EpisodeProgress(record, needs, planned.drawer, budget);
-    this.stoppingRule = new StoppingRule(record, planned, this.own, this.episodes, environment);
+    this.stoppingRule = new StoppingRule(record, planned, this.own, this.episodes, environment, cases);
     this.forecast = new CertificationForecast(atCurrentPace(open, record), record, jobs);
     this.ahead = needs ? overlapForFewRuns(record.shard?.of ?? 1).ahead : Number.POSITIVE_INFINITY;
   }

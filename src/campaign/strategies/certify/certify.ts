@@ -15,6 +15,7 @@ import { unfiredScenarioNote } from '../../planner/sources/missing-evidence.js';
 import type { CampaignEnvironment, StoredCampaign } from '../../runs/environment.js';
 import { isInterrupted, matrixCellOf } from '../../runs/run-summary.js';
 import { withBudget } from '../../runs/time-budget.js';
+import { CaseRuns } from './case-runs.js';
 import { CertifyStrategy } from './certify-strategy.js';
 import { usersPluginsIn } from './chosen-plugins.js';
 import { unfiredScenarios } from './needs.js';
@@ -64,7 +65,8 @@ export async function certify(
     ...(shard && { shard }),
     ...(usersPlugins.length > 0 && { usersPlugins: [...usersPlugins] }),
   });
-  return runCampaign(folder, record, new CertifyStrategy(record, planned, environment), { ...environment, catalogue });
+  const strategy = new CertifyStrategy(record, planned, environment, await CaseRuns.of(record, planned));
+  return runCampaign(folder, record, strategy, { ...environment, catalogue });
 }
 
 /**
@@ -103,7 +105,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     const draft = { ...record, ...replanned, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
-    const strategy = new CertifyStrategy(draft, planned, environment);
+    const strategy = new CertifyStrategy(draft, planned, environment, await CaseRuns.of(draft, planned));
     if (!isReplanned && strategy.stoppingRule.isMet())
       throw new AssayError('bad-argument', `${folder.id} is complete`, `Repeat it: ${command}`);
     return runCampaign(folder, draft, strategy, environment);

@@ -15,6 +15,7 @@ import type { CampaignRules } from '../../loop/strategy.js';
 import { mergeUnplayedScenarios } from '../../planner/played-scenarios.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { isInterrupted } from '../../runs/run-summary.js';
+import { CASES_TITLE } from './case-runs.js';
 import { hasNewViolation, judgeEvidence } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
@@ -41,7 +42,9 @@ export const CERTIFICATION_RULES: CampaignRules = {
     const judged = runs.filter((run) => !isInterrupted(run));
     const evidence = judgeTogether(plan, judged, reach, budget);
     if (gathered) evidence.summary = `${gathered.summary} ${evidence.summary}`;
-    const drawn = varied.filter(({ title, options }) => title !== calibrationTitle(options.backend));
+    const drawn = varied.filter(
+      ({ title, options }) => title !== calibrationTitle(options.backend) && !title.startsWith(CASES_TITLE),
+    );
     if (drawn.length > 0) evidence.summary += ` ${describeVariedRuns(drawn)}`;
     if (replaced.length > 0) evidence.summary += ` ${describeReplacedRuns(replaced)}`;
     return { finished, progress, evidence };

@@ -27,7 +27,7 @@ export class Planners {
   /** Only a randomized run waits until guests are measured, so that a budget is not spent on that before it is needed. */
   async filling({ backend, wanted }: Gap): Promise<Planner> {
     const { drawer, needs } = this.planned;
-    const isDrawn = !('kind' in wanted) || wanted.kind === 'scenario';
+    const isDrawn = !('kind' in wanted) || wanted.kind === 'scenario' || wanted.kind === 'cases';
     if (!isDrawn || needs || !drawer) return await this.of(backend);
     this.ofRandomizedRuns ??= await this.withRandomizedRuns(drawer);
     return this.ofRandomizedRuns;

@@ -10,6 +10,7 @@ import type { Requirement } from '../../planner/requirement.js';
 import { addedRuns, MOST_AGAIN } from '../../planner/sources/required-runs.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import { isRepeatedByResume } from '../../runs/run-summary.js';
+import type { CaseRuns } from './case-runs.js';
 import type { EpisodeProgress } from './episode-progress.js';
 import type { Gap } from './gap.js';
 import { hasNewViolation } from './needs.js';
@@ -36,13 +37,16 @@ export class StoppingRule {
     private readonly own: readonly TitledRun[],
     private readonly episodes: EpisodeProgress | undefined,
     private readonly environment: CampaignEnvironment,
+    private readonly cases?: CaseRuns,
   ) {}
 
   /** Each gap is judged by the runs that have ended by then. After `wait`, all have. */
   async *gaps(planners: Planners, peek: PreviewRun): AsyncGenerator<Gap | 'wait'> {
     if (this.episodes) yield* this.missingEpisodes(this.episodes, planners, peek);
+    else yield* this.cases?.round() ?? [];
     yield* this.missingRuns();
     yield 'wait';
+    yield* this.cases?.laterRounds() ?? [];
     yield* this.thinEvidence(!this.record.budget?.leftOut.length);
   }
 
@@ -51,13 +55,14 @@ export class StoppingRule {
     const { record, episodes } = this;
     const made = finishedRunTitles(record);
     if (record.runs.some(isRepeatedByResume) || this.own.some(({ title }) => !made.has(title))) return false;
+    if (this.cases?.open().length && !hasNewViolation(record)) return false;
     if (episodes && (!record.finished || (episodes.isAnyMissing() && !hasNewViolation(record)))) return false;
     return this.nextForEvidence(true) === undefined;
   }
 
   /**
-   * Breadth comes first: the opening of a hunt, which plays each standard scenario once, and then an episode for each
-   * kind of fault and each workload that it has not had. The hunt's further runs give the remaining episodes.
+   * Breadth comes first: the opening of a hunt, which plays each standard scenario once, the conformance suite, and
+   * then an episode for each kind of fault and each workload that it has not had. The hunt's further runs give the rest.
    */
   private async *missingEpisodes(
     episodes: EpisodeProgress,
@@ -72,7 +77,10 @@ export class StoppingRule {
     for (let left = cluster.opening?.steps.length ?? 0; left > 0 && !episodes.hasEnded(); left--)
       yield episodes.drawnRun();
     yield 'wait';
-    if (!episodes.hasEnded() && (await cluster.measure?.(peek))) yield* episodes.scriptedRuns();
+    if (!episodes.hasEnded() && (await cluster.measure?.(peek))) {
+      yield* this.cases?.round() ?? [];
+      yield* episodes.scriptedRuns();
+    }
     episodes.hasBreadth = true;
     while (!episodes.hasEnded()) {
       if (episodes.toBegin() <= 0) yield 'wait';

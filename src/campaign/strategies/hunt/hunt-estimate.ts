@@ -3,9 +3,9 @@ import { episodeReserveMs } from '../../../run/faults/episode-stop-rule.js';
 
 /**
  * The episodes of a simulated server, by their cost. `first`: those of the first run, which has little load. `sweep`:
- * the one that pauses threads all over the program's own code.
+ * the one that pauses threads all over the program's own code. `steered`: a case, or steps by lot.
  */
-export type EpisodeKind = 'first' | 'usual' | 'sweep';
+export type EpisodeKind = 'first' | 'usual' | 'sweep' | 'steered';
 
 /** The real time that the parts of a hunt take. */
 export type HuntPace = { /** Until the first run begins. */ readonly setupMs: number } & (

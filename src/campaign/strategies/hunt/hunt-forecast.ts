@@ -28,6 +28,8 @@ interface HuntedSystem {
   readonly hasEpisodes: boolean;
   readonly traits: BackendTraits;
   readonly jobs: number;
+  /** The episodes of each run of the suite or the lot that comes before the standard scenarios. Default: none. */
+  readonly steeredRuns?: readonly number[] | undefined;
   /** See `Strategy.measuredMs`. */
   readonly measuredMs?: number | undefined;
 }
@@ -151,7 +153,10 @@ export class HuntForecast implements GoalForecast {
     const later = due
       .filter((name) => name !== TWINNED_LEADER.name)
       .map((name): EpisodeKind => (name === SWEEPING_SCENARIO ? 'sweep' : 'usual'));
-    return [...twins, firstRun, later].filter((run) => run.length > 0);
+    const steered = (later.length > 0 ? (this.system.steeredRuns ?? []) : [])
+      .slice(Math.max(0, this.before.runs - 1))
+      .map((episodes) => Array<EpisodeKind>(episodes).fill('steered'));
+    return [...twins, firstRun, ...steered, later].filter((run) => run.length > 0);
   }
 
   /** The number of the run by which each standard scenario has had its turn. */

@@ -15,6 +15,7 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
     hasEpisodes: drawer.target.givenOptions.episodes === true,
     traits: drawer.target.traits,
     jobs: environment.jobs ?? 1,
+    steeredRuns: planner.steered?.opening,
     measuredMs: cluster.strategy?.measuredMs,
   });
   const turns: Strategy['turns'] = async function* (peek) {

@@ -15,6 +15,7 @@ import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js'
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
 import { unplayableScenarios } from '../../drawing/one-scenario.js';
+import { CONFORMANCE, LOT_SOURCE } from '../../drawing/scenario-table.js';
 import { requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../loop/search.js';
@@ -22,6 +23,7 @@ import { clusterOf } from '../../planner/clusters/index.js';
 import { EPISODE_SOURCES } from '../../planner/episodes/shares.js';
 import { WARNINGS_SOURCE } from '../../planner/follow-ups/follow-warnings.js';
 import { unplayedScenarios } from '../../planner/played-scenarios.js';
+import { Suite } from '../../planner/suite.js';
 import type { StoredCampaign } from '../../runs/environment.js';
 import { withoutTraceCheckers } from '../../runs/perform-request.js';
 import { withBudget } from '../../runs/time-budget.js';
@@ -31,7 +33,7 @@ import { requireNemeses } from './require-nemeses.js';
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
  *
- * @param table other scenarios, to measure what one contributes. The hunt then plays no standard scenarios.
+ * @param table other scenarios, to measure what one contributes. The hunt then plays no standard scenarios, and no cases.
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
 export async function hunt(
@@ -92,7 +94,11 @@ export async function hunt(
   const begun = { options, environment, drawer, state, shards };
   const cluster = await clusterOf(begun);
   if (!environment.earlier) state.night = beginNight({ ...frame, hunt: state }, environment);
-  const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
+  // A changed program plays the suite again.
+  const suite = table
+    ? undefined
+    : await Suite.of(drawer, state.changedAfter === state.lastRun ? undefined : frame.conformance);
+  const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut, conformance: suite?.state });
   const { search } = record;
   if (search && hasClients) {
     const { kinds } = await drawer.possible();
@@ -103,12 +109,13 @@ export async function hunt(
   }
   record.command = withCalibration(record.command, record, catalogue);
   record.command = withMemoryFlag(record, folder.path, ownFlagName(MEMORY_FLAG, system));
-  return runCampaign(folder, record, huntStrategy(begun, cluster, record), environment);
+  return runCampaign(folder, record, huntStrategy({ ...begun, suite }, cluster, record), environment);
 }
 
 /** The sources that `--without` takes. Without episodes, those are the ones that have written scenarios or follow-ups. */
 function sourceNames(hasEpisodes: boolean): string[] {
   const isWritten = (name: string) =>
     name === USERS_SCENARIOS || BUILT_IN_SCENARIOS.some(({ source }) => source === name);
-  return [...EPISODE_SOURCES.map(({ name }) => name).filter((name) => hasEpisodes || isWritten(name)), WARNINGS_SOURCE];
+  const ofEpisodes = EPISODE_SOURCES.map(({ name }) => name).filter((name) => hasEpisodes || isWritten(name));
+  return [...ofEpisodes, WARNINGS_SOURCE, CONFORMANCE, LOT_SOURCE];
 }

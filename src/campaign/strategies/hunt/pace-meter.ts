@@ -1,3 +1,4 @@
+import { RAFT_STEPS } from '../../../core/contracts/raft-steps.js';
 import { episodeNumbers, episodeOf } from '../../../results/store/run-record.js';
 import type { Progress } from '../../../run/record/progress.js';
 import { shareDone } from '../../loop/speed.js';
@@ -9,7 +10,7 @@ import type { EpisodeKind, HuntPace } from './hunt-estimate.js';
  * What the parts of a server's hunt are taken to cost until they are measured, in episodes of the first run. `end` is
  * all that follows a run's last episode. The figures come from hunts of etcd, NATS and openraft.
  */
-const COSTS = { usual: 4, end: 4, laterRun: 6 } as const;
+const COSTS = { usual: 4, steered: 2, end: 4, laterRun: 6 } as const;
 
 /** The same for the sweep. It is `brief` if the program's own code is too large or cannot be seen, which the first run shows. */
 const SWEEP_COSTS = { full: 35, brief: 8, unknown: 20 } as const;
@@ -52,7 +53,8 @@ export class PaceMeter {
     if (this.runs.size >= MOST_RUNS) return;
     const isSweep = (episode: number) =>
       options.nemeses.some((each) => episodeOf(each) === episode && each.options.at === 'own-code');
-    const kinds = episodeNumbers(options).map((episode) => (measures ? 'first' : isSweep(episode) ? 'sweep' : 'usual'));
+    const usual = options.nemeses[0]?.name === RAFT_STEPS ? 'steered' : 'usual';
+    const kinds = episodeNumbers(options).map((episode) => (measures ? 'first' : isSweep(episode) ? 'sweep' : usual));
     this.runs.set(title, { beganMs: nowMs, kinds, startsMs: [], share: 0 });
     this.width = Math.max(this.width, [...this.runs.values()].filter(({ endedMs }) => endedMs === undefined).length);
   }
@@ -108,6 +110,7 @@ export class PaceMeter {
       setupMs: earliest.beganMs,
       episodeMs: {
         first: unitMs,
+        steered: meanOf(timesOf('steered')) ?? COSTS.steered * unitMs,
         usual: (sumOf(usual) + EXPECTED_WEIGHT * COSTS.usual * unitMs) / (usual.length + EXPECTED_WEIGHT),
         sweep: meanOf(sweeps) ?? Math.max(SWEEP_COSTS[this.sweep] * unitMs, ...unended),
       },

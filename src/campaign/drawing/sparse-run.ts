@@ -1,7 +1,7 @@
-import type { RunOptions } from '../../../results/store/run-record.js';
-import { withSufficientTimeLimit } from '../../calibration/calibrate.js';
-import { withFewKeys } from '../../drawing/draw-episodes.js';
-import type { TargetSystem } from '../../drawing/target.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { withSufficientTimeLimit } from '../calibration/calibrate.js';
+import { withFewKeys } from './draw-episodes.js';
+import type { TargetSystem } from './target.js';
 
 /** A run with the system's defaults, few keys and no faults, for episodes that are not drawn. */
 export function sparseRun(

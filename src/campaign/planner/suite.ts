@@ -1,0 +1,186 @@
+import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
+import { groupBy } from '../../core/kernel/maps.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import { canSteer, NO_STEERING_REASON } from '../../core/ports/steering.js';
+import { OF_CLIENTS, OF_RAFT, OF_RAFT_MESSAGES } from '../../results/properties/catalogue.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { CaseRow, SuiteState } from '../../results/store/suite.js';
+import { backendNameOf } from '../../results/words/describe-result.js';
+import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
+import { CONFORMANCE_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
+import type { RunDrawer } from '../drawing/draw-run.js';
+import { CONFORMANCE, isLeftOut, LOT_SOURCE } from '../drawing/scenario-table.js';
+import { getsTinyLimits, obstacleToSteps, steeredRun } from '../drawing/steered-runs.js';
+import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
+
+/** A start of the cluster is costly, but a violation costs the later cases of its run their results. */
+const CASES_IN_A_RUN = 12;
+
+/** A case that was not reached is played once more. */
+const MOST_TRIES = 2;
+
+/** The runs by lot have the first two of these sizes that the cluster can have. */
+const LOT_SIZES = [3, 5, 4] as const;
+
+const PROPERTIES = { ...OF_RAFT, ...OF_RAFT_MESSAGES, Linearizability: OF_CLIENTS.linearizability };
+
+/** A run that is unknown only for one of these reasons has still been judged to its end. */
+const HARMLESS_DOUBTS: readonly (string | undefined)[] = ['thin-evidence', 'probe-failed', 'excused'];
+
+type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 'headline'>;
+
+/** The conformance suite on one cluster: which cases it can have, their runs, and what has become of each. */
+export class Suite {
+  /** @param faults the kinds of fault that the steps may use */
+  private constructor(
+    private readonly drawer: RunDrawer,
+    readonly state: SuiteState,
+    private readonly faults: readonly FaultKind[],
+    private readonly playable: readonly ConformanceCase[],
+    private readonly lotSizes: readonly number[],
+  ) {}
+
+  /**
+   * Undefined if no backend can steer the system.
+   *
+   * @param stored what an earlier part of the campaign has played
+   */
+  static async of(drawer: RunDrawer, stored?: SuiteState, cases = CONFORMANCE_CASES): Promise<Suite | undefined> {
+    const { target } = drawer;
+    if (await whyNotSteered(drawer)) return undefined;
+    const ofAll = await obstacleToAllSteps(drawer);
+    const obstacle = ofAll ?? (isLeftOut(CONFORMANCE, target) ? '--without leaves out the cases' : undefined);
+    const possible = ofAll ? undefined : await drawer.possible();
+    const faults = possible?.kinds.filter((kind) => possible.tolerates(kind)) ?? [];
+    const rows: CaseRow[] = [];
+    const playable: ConformanceCase[] = [];
+    for (const each of cases) {
+      const { name, rule, section } = each;
+      const reason = !obstacle && (await obstacleToSteps({ ...each, steps: stepsOfCase(each, faults) }, drawer));
+      const row = { name, rule, section, properties: each.properties.map((key) => PROPERTIES[key].name) };
+      const played = stored?.cases.find((other) => other.name === name && other.tries);
+      rows.push(played ?? (reason ? { ...row, result: 'ruled-out', reason } : { ...row, result: 'unplayed' }));
+      if (!obstacle && !reason) playable.push(each);
+    }
+    const isPresumed = stored ? stored.isPresumed : nodeTraitsOf(target.system).program !== undefined || undefined;
+    const state = { ...stored, cases: rows, obstacle, isPresumed };
+    const suite = new Suite(drawer, state, faults, playable, ofAll ? [] : await lotSizesOf(drawer, faults));
+    if (stored?.noMessages) suite.ruleOutAll();
+    return suite;
+  }
+
+  get hasLot(): boolean {
+    return this.lotSizes.length > 0 && !this.state.noMessages;
+  }
+
+  /** Whether the cases and the lot take the place of what is written for nodes whose messages Assay cannot read. */
+  get replacesScenarios(): boolean {
+    return this.hasLot && !this.state.isPresumed && 2 * this.playable.length > this.state.cases.length;
+  }
+
+  /** The cases that the cluster can have, the cheapest first. */
+  all(): readonly ConformanceCase[] {
+    return this.playable;
+  }
+
+  /** Those that need a run. */
+  open(): ConformanceCase[] {
+    return this.playable.filter(({ name }) => {
+      const { result, tries = 0 } = this.rowOf(name);
+      return result === 'unplayed' || (result === 'not-reached' && tries < MOST_TRIES);
+    });
+  }
+
+  /** Divides the cases into runs of about equal length. The runs with the earliest cases come first. */
+  batchesOf(cases: readonly ConformanceCase[]): ConformanceCase[][] {
+    const alike = groupBy(
+      cases,
+      (each) => `${each.nodes} ${getsTinyLimits(stepsOfCase(each, this.faults), this.drawer.target)}`,
+    );
+    const batches = [...alike.values()].flatMap((all) => {
+      const runs = Math.ceil(all.length / CASES_IN_A_RUN);
+      const startOf = (run: number) => Math.ceil((run * all.length) / runs);
+      return Array.from({ length: runs }, (_, run) => all.slice(startOf(run), startOf(run + 1)));
+    });
+    return cases.flatMap((each) => batches.filter(([first]) => first === each));
+  }
+
+  runOf(batch: readonly ConformanceCase[], seed: number): Promise<RunOptions> {
+    const scripts = batch.map((each) => stepsOfCase(each, this.faults));
+    return steeredRun(this.drawer, scripts, { nodes: batch[0]?.nodes ?? 0, seed });
+  }
+
+  /** @param turn how many runs by lot came before. Their sizes take turns. */
+  runByLot(turn: number, episodes: number, seed: number): Promise<RunOptions> {
+    const nodes = this.lotSizes[turn % this.lotSizes.length] as number;
+    return steeredRun(this.drawer, Array(episodes).fill(stepsByLot(nodes, this.faults)), { nodes, seed });
+  }
+
+  /** Notes the results of a run. @param batch its cases; none for a run by lot */
+  learn(batch: readonly ConformanceCase[], run: PlayedRun): void {
+    const { state } = this;
+    const { cases: all = [], verdict, doubt, headline } = run;
+    const results = all.filter(({ noMessages }) => !noMessages);
+    if (results.length > 0) delete state.isPresumed;
+    if (batch.length === 0)
+      state.electionsByLot = results.reduce((sum, { elections }) => sum + elections, state.electionsByLot ?? 0);
+    // Nodes that other runs have steered were only silent this time.
+    const wasSteered = state.electionsByLot || state.cases.some(({ result }) => result === 'passed');
+    if (results.length === 0 && all.length > 0 && !wasSteered) this.ruleOutAll();
+    if (state.noMessages || isInterrupted(run)) return;
+    const isJudged = verdict !== 'unknown' || HARMLESS_DOUBTS.includes(doubt?.reason);
+    const unjudged = { result: 'not-reached', step: undefined, reason: `its run gave no result: ${headline}` } as const;
+    for (const { name } of batch) {
+      const own = results.find((each) => each.name === name);
+      // A case that its run did not get to needs another, unless that run got to none: the next might end alike.
+      if (!own && results.length > 0) continue;
+      const { result, step, reason } = own && (isJudged || own.result !== 'passed') ? own : unjudged;
+      const row = this.rowOf(name);
+      Object.assign(row, { result, step, reason, tries: (row.tries ?? 0) + 1 });
+    }
+  }
+
+  rowOf(name: string): CaseRow {
+    return this.state.cases.find((row) => row.name === name) as CaseRow;
+  }
+
+  private ruleOutAll(): void {
+    this.state.noMessages = true;
+    for (const { name } of this.open())
+      Object.assign(this.rowOf(name), { result: 'ruled-out', step: undefined, reason: NO_MESSAGES });
+  }
+}
+
+const NO_MESSAGES = "Assay cannot read the nodes' messages as Raft's";
+
+/** Why not even the simulator can steer the system. Undefined if it can. */
+export async function whyNotSteered({ target, hasClients }: RunDrawer): Promise<string | undefined> {
+  const { system, catalogue } = target;
+  if (!hasClients || target.declaresNoLeader(target.plain(0))) return 'it needs clients, and nodes that elect a leader';
+  const simulator = [...catalogue.backends.values()].find(({ name }) => traitsOf(name, catalogue).virtualTime);
+  if (!simulator || !isBuiltInNemesis(RAFT_STEPS, catalogue))
+    return `it needs Assay's simulator and its nemesis ${RAFT_STEPS}`;
+  const abilities = await simulator.abilities(system, undefined, target.chosenOptions());
+  return canSteer(abilities) ? undefined : NO_STEERING_REASON;
+}
+
+/** Why this campaign can play no steps, although the simulator could. */
+async function obstacleToAllSteps(drawer: RunDrawer): Promise<string | undefined> {
+  const { traits, backend, givenOptions } = drawer.target;
+  if (!traits.virtualTime) return `${backendNameOf(backend)} cannot stage the cases; try --backend sim`;
+  // Each step cuts links.
+  const isAllowed =
+    !givenOptions.without?.includes('partition') && (await (await drawer.possible()).allows(RAFT_STEPS));
+  return isAllowed ? undefined : 'the cases need faults that this campaign does not allow';
+}
+
+/** Empty if there is no lot. A reference needs none, because its random runs have so many elections. */
+async function lotSizesOf(drawer: RunDrawer, faults: readonly FaultKind[]): Promise<number[]> {
+  const { target } = drawer;
+  if (isLeftOut(LOT_SOURCE, target) || !areGuests(target.system, target.traits)) return [];
+  const sizes: number[] = [];
+  for (const nodes of LOT_SIZES)
+    if (!(await obstacleToSteps({ nodes, steps: stepsByLot(nodes, faults) }, drawer))) sizes.push(nodes);
+  return sizes.slice(0, 2);
+}

@@ -1,0 +1,33 @@
+// What the conformance suite adds to the table of properties.
+import { RAFT_MESSAGES } from '../../core/contracts/program.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import type { SuiteState } from '../store/suite.js';
+
+type Judged = Pick<CampaignRecord, 'conformance' | 'properties'>;
+
+const CHECKS_OF_RAFT: readonly string[] = [RAFT_MESSAGES, 'raft-safety', 'raft-partial'];
+
+const WITHOUT_TICK = { failed: 'failed', 'not-reached': 'not reached', unplayed: 'not played' } as const;
+
+/** Whether the nodes' messages or steps have confirmed one of Raft's properties. */
+function isCheckedAsRaft({ properties = [] }: Judged): boolean {
+  return properties.some(({ checks, runs }) => runs.held && checks.some((check) => CHECKS_OF_RAFT.includes(check)));
+}
+
+/** The suite as reports show it. Undefined if the campaign has none, or its nodes may not speak Raft. */
+export function suiteOf(campaign: Judged): SuiteState | undefined {
+  return campaign.conformance?.isPresumed && !isCheckedAsRaft(campaign) ? undefined : campaign.conformance;
+}
+
+/** Why the property has not earned its tick: "2 of its 7 cases not reached". Undefined if it has all its cases. */
+export function casesLackingFor(property: string, campaign: Judged): string | undefined {
+  const { cases = [], obstacle } = campaign.conformance ?? {};
+  const own = cases.filter(({ properties, result }) => properties.includes(property) && result !== 'ruled-out');
+  const parts = Object.entries(WITHOUT_TICK).flatMap(([wanted, words]) => {
+    const times = own.filter(({ result }) => result === wanted).length;
+    return times > 0 ? `${times} ${words}` : [];
+  });
+  if (parts.length === 0 || !isCheckedAsRaft(campaign)) return undefined;
+  return obstacle ?? `of its ${count(own.length, 'case')}, ${enumerated(parts)}`;
+}

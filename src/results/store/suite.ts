@@ -1,0 +1,44 @@
+import { z } from 'zod';
+
+/** If shards differ on a case, the earlier result counts. */
+export const CASE_OUTCOMES = ['failed', 'passed', 'ruled-out', 'not-reached', 'unplayed'] as const;
+
+const caseRowSchema = z.object({
+  name: z.string(),
+  rule: z.string().describe('The rule that the case puts to the test.'),
+  section: z.string().describe('Where the paper or the thesis has that rule.'),
+  properties: z.array(z.string()).describe('The properties that hold only if the case has passed or is ruled out.'),
+  result: z.enum(CASE_OUTCOMES).describe('`ruled-out`: the design, the adapter or the flags leave no room for it.'),
+  step: z.string().optional().describe('The step at which it ended.'),
+  reason: z.string().optional().describe('Why it was not reached, or is ruled out.'),
+  tries: z.number().int().nonnegative().optional().describe('How many runs have played it.'),
+  isEarlier: z.boolean().optional().describe('Present if it passed on an earlier night, with the same build.'),
+});
+
+/** What a campaign has played of the conformance suite. */
+export const suiteSchema = z.object({
+  cases: z.array(caseRowSchema),
+  obstacle: z.string().optional().describe('Why the campaign can play no case.'),
+  isPresumed: z.boolean().optional().describe('Present while nothing shows that the nodes speak Raft.'),
+  noMessages: z.boolean().optional().describe("Present if a run could not read the nodes' messages as Raft's."),
+  electionsByLot: z.number().int().nonnegative().optional().describe('The elections of the episodes by lot.'),
+});
+
+export type SuiteState = z.infer<typeof suiteSchema>;
+export type CaseRow = z.infer<typeof caseRowSchema>;
+
+/** What the shards have played together. Undefined if they have no suite. */
+export function joinSuites(shards: readonly (SuiteState | undefined)[]): SuiteState | undefined {
+  const all = shards.filter((each) => each !== undefined);
+  const [first] = all;
+  if (!first) return undefined;
+  const rankOf = ({ result }: CaseRow): number => CASE_OUTCOMES.indexOf(result);
+  const rows = all.flatMap(({ cases }) => cases).sort((left, right) => rankOf(left) - rankOf(right));
+  return {
+    cases: first.cases.map((row) => rows.find(({ name }) => name === row.name) ?? row),
+    obstacle: first.obstacle,
+    isPresumed: all.every(({ isPresumed }) => isPresumed) || undefined,
+    noMessages: all.some(({ noMessages }) => noMessages) || undefined,
+    electionsByLot: all.reduce((sum, { electionsByLot = 0 }) => sum + electionsByLot, 0) || undefined,
+  };
+}

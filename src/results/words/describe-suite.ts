@@ -1,0 +1,50 @@
+import { count, grouped } from '../../core/kernel/count.js';
+import type { CaseRow, SuiteState } from '../store/suite.js';
+
+export const SUITE_HEADING = 'Conformance suite';
+
+export const CASE_WORDS: Readonly<Record<CaseRow['result'], string>> = {
+  passed: 'passed',
+  failed: 'failed',
+  'not-reached': 'not reached',
+  'ruled-out': 'ruled out',
+  unplayed: 'still to play',
+};
+
+/** "Conformance suite: 31 of 40 cases passed, 2 not reached, 7 still to play." */
+export function describeSuite(suite: SuiteState | undefined): string | undefined {
+  return suite && `${SUITE_HEADING}: ${describeCases(suite)}`;
+}
+
+/** The same without the heading. */
+export function describeCases({ cases, obstacle, electionsByLot }: SuiteState): string {
+  if (obstacle) return `${obstacle}.`;
+  const earlier = cases.filter(({ isEarlier }) => isEarlier).length;
+  const parts = Object.entries(CASE_WORDS).flatMap(([wanted, words]) => {
+    const times = cases.filter(({ result }) => result === wanted).length;
+    if (wanted !== 'passed') return times > 0 ? `${times} ${words}` : [];
+    return `${times} of ${count(cases.length, 'case')} ${words}${earlier > 0 ? ` (${earlier} on earlier nights)` : ''}`;
+  });
+  return `${parts.join(', ')}.${electionsByLot ? ` Elections by lot: ${grouped(electionsByLot)}.` : ''}`;
+}
+
+/** What there is to say beside the result: the step at which the case ended, and why. Empty if nothing. */
+export function describeCaseEnd({ step, reason, isEarlier }: CaseRow): string {
+  return [isEarlier && 'on an earlier night', step && `at "${step}"`, reason].filter(Boolean).join(': ');
+}
+
+/** The rows of a table. It has none if no case could be played, because one sentence says that. */
+export function listedCases(suite: SuiteState | undefined): CaseRow[] {
+  if (!suite || suite.obstacle) return [];
+  return suite.cases.toSorted((left, right) => Number(right.result === 'failed') - Number(left.result === 'failed'));
+}
+
+/** The table as text. A further line has the reason, and with `hasRules` the rule. */
+export function caseLines(suite: SuiteState | undefined, { hasRules = false } = {}): string[] {
+  const rows = listedCases(suite);
+  const widthOf = (field: 'name' | 'section') => Math.max(...rows.map((row) => row[field].length));
+  return rows.flatMap((row) => [
+    `${row.name.padEnd(widthOf('name'))}  ${row.section.padEnd(widthOf('section'))}  ${CASE_WORDS[row.result]}`,
+    ...[hasRules && row.rule, describeCaseEnd(row)].flatMap((text) => (text ? `    ${text}` : [])),
+  ]);
+}

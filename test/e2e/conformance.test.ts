@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { CONFORMANCE_CASES } from '../../src/scenarios/conformance/index.js';
+import { temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
+
+const NAME = CONFORMANCE_CASES[0]?.name as string;
+
+function command(text: string) {
+  const folder = temporaryFolder();
+  return quickAssay(folder, text.split(' '), { DOCKER_HOST: `unix://${folder}/no.sock` });
+}
+
+it('`assay list` shows each case', async () => {
+  const { stdout } = await command('list');
+  for (const { name, rule } of CONFORMANCE_CASES) expect(stdout).toMatch(`${name.padEnd(10)} ${rule}`);
+});
+
+it('`--scenario NAME` plays one case, and prints its result', async () => {
+  const { stdout, exitCode } = await command(`run raft --scenario ${NAME}`);
+  expect(stdout).toMatch(new RegExp(`^${NAME} .* passed$`, 'm'));
+  expect(exitCode).toBe(0);
+});
+
+it('`--scenario conformance` gives each case a result, and the reference fails none', async () => {
+  const { stdout, exitCode } = await command('run raft --scenario conformance --nodes 3 --json');
+  const { cases } = JSON.parse(stdout) as { cases: { name: string; result: string }[] };
+  expect(cases.map(({ name }) => name)).toEqual(CONFORMANCE_CASES.map(({ name }) => name));
+  expect(cases.filter(({ result }) => result === 'failed' || result === 'unplayed')).toEqual([]);
+  expect(cases.filter(({ result }) => result === 'passed').length).toBeGreaterThan(cases.length / 3);
+  expect(exitCode).toBe(0);
+});
+
+it('Docker cannot stage the cases, and names the simulator', async () => {
+  const stderr = expect.stringMatching(/Docker cannot stage the cases; try --backend sim/);
+  expect(await command('run raft --backend docker --scenario conformance')).toMatchObject({ exitCode: 254, stderr });
+});
+
+it('a case is refused for a system that nothing can steer, and for the wrong number of nodes', async () => {
+  expect(await command(`run pbft --scenario ${NAME}`)).toMatchObject({ exitCode: 254 });
+  const stderr = expect.stringContaining('and the cluster has 7');
+  expect(await command(`run raft --scenario ${NAME} --nodes 7`)).toMatchObject({ exitCode: 254, stderr });
+});

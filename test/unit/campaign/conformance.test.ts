@@ -1,0 +1,321 @@
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineScenario, kill } from 'assay/plugin';
+import { describe, expect, it } from 'vitest';
+import { openBugFolder } from '../../../src/campaign/bugs/open-folder.js';
+import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
+import { casesNamed } from '../../../src/campaign/drawing/one-scenario.js';
+import type { GivenOptions } from '../../../src/campaign/drawing/target.js';
+import type { SearchEnvironment, SearchOptions } from '../../../src/campaign/loop/search.js';
+import { warningsToFollow } from '../../../src/campaign/planner/follow-ups/continuations.js';
+import { Suite } from '../../../src/campaign/planner/suite.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
+import type { RunSummary, RunWithWarning } from '../../../src/campaign/runs/run-summary.js';
+import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { mergeShards } from '../../../src/campaign/strategies/merge-shards.js';
+import { countProperties } from '../../../src/results/properties/count.js';
+import { propertiesOfCampaign } from '../../../src/results/properties/table.js';
+import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import { countEpisodes, type RunOptions } from '../../../src/results/store/run-record.js';
+import { describeSuite } from '../../../src/results/words/describe-suite.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
+import { casesIn, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
+import { DURABLE_RAFT } from '../../support/durable-raft.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+
+const REFERENCES = await loadCatalogue('.');
+const SERVERS = withImaginaryServers(REFERENCES, { areSteered: true });
+const RAFT = { system: 'raft', systemOptions: {}, seed: 1 };
+const ETCD = { system: 'etcd', systemOptions: {}, backend: 'sim', seed: 1 };
+const NAMES = CONFORMANCE_CASES.map(({ name }) => name);
+const FIRST = CONFORMANCE_CASES[0] as (typeof CONFORMANCE_CASES)[number];
+const ROWS = (await suiteFor({})).state.cases;
+const LOT = 'by lot';
+
+/** What a run confirms if its messages or steps were checked. */
+const CHECKED = [...new Set(ROWS.flatMap(({ properties }) => properties))].flatMap((name) =>
+  countProperties({
+    checks: [
+      {
+        ...{ checker: 'raft-messages', verdict: 'valid', summary: '', anomalies: [], facts: {} },
+        properties: [{ name, statement: '', evidence: { count: 5, unit: 'election' } }],
+      },
+    ],
+  }).filter((each) => each.name === name),
+);
+
+type Change = (names: readonly string[], request: RunRequest) => Partial<RunSummary>;
+
+/** A pool whose runs pass their cases, unless `change` says otherwise. Each episode costs the same. */
+function poolOf(made: RunOptions[], change: Change = () => ({}), width = 1) {
+  return imaginaryPool(
+    width,
+    () => 'valid',
+    (_, request) => {
+      made.push(request.options);
+      const episodes = Array(countEpisodes(request.options)).fill({ work: 1000, wallMs: 1, reached: [], failures: [] });
+      return {
+        properties: CHECKED,
+        ...(request.tellsYields && { yields: { start: { work: 100, reached: [] }, episodes } }),
+        ...(request.measures && { calibration: { answerMs: 7, electionMs: 400 } }),
+        ...change(casesIn(request.options), request),
+      };
+    },
+  );
+}
+
+async function hunted(options: SearchOptions, limits: Partial<SearchEnvironment>, change?: Change, width = 1) {
+  const made: RunOptions[] = [];
+  const catalogue = options.system === 'etcd' ? SERVERS : REFERENCES;
+  const environment = await smallEnvironment({ catalogue, pool: poolOf(made, change, width) });
+  const stored = await hunt(options, { ...environment, ...limits });
+  return { ...stored, made, played: made.flatMap(casesIn).filter((name) => name !== LOT) };
+}
+
+const namesWith = ({ conformance }: CampaignRecord, wanted: string): string[] =>
+  conformance?.cases.flatMap(({ name, result }) => (result === wanted ? name : [])) ?? [];
+
+const partly = (record: CampaignRecord): string[] =>
+  propertiesOfCampaign(record).flatMap(({ name, status }) => (status === 'partly' ? name : []));
+
+const stalling: Change = (names) => ({
+  cases: names.map((name) =>
+    name === FIRST.name
+      ? { name, result: 'not-reached', step: 'S1 is elected', reason: 'nobody voted', elections: 0 }
+      : { name, result: 'passed', elections: 2 },
+  ),
+});
+
+const unread: Change = (names) => ({
+  cases: names.map((name) => ({ name, result: 'ruled-out', noMessages: true, elections: 0 })),
+});
+
+async function suiteFor(given: Partial<GivenOptions>): Promise<Suite> {
+  return (await Suite.of(new RunDrawer({ ...RAFT, ...given }, REFERENCES))) as Suite;
+}
+
+describe('a run of cases', () => {
+  it('has up to twelve cases of one size, the default options, many patient clients and no other fault', async () => {
+    const suite = await suiteFor({});
+    const batches = suite.batchesOf(suite.all());
+    expect(batches.flatMap((batch) => batch.map(({ name }) => name)).sort()).toEqual(NAMES.toSorted());
+    expect(batches[0]?.[0]).toBe(FIRST);
+    for (const batch of batches) {
+      const run = await suite.runOf(batch, 1);
+      expect(casesIn(run)).toEqual(batch.map(({ name }) => name));
+      expect(countEpisodes(run)).toBe(batch.length);
+      expect(batch.length).toBeLessThanOrEqual(12);
+      expect(new Set(batch.map(({ nodes }) => nodes))).toEqual(new Set([run.nodes]));
+      const outrunsLog = batch.every(({ settings }) => settings?.outrunsLog);
+      expect(Object.keys(run.systemOptions).length > 0).toBe(outrunsLog);
+      expect(run.concurrency).toBeGreaterThanOrEqual(16);
+      expect(run.heal).toBeUndefined();
+      const others = run.nemeses.filter(({ name, options }) => name !== 'raft-steps' && options.until !== 'evidence');
+      expect(others).toEqual([]);
+    }
+  });
+
+  it('rules out the cases of other sizes, and those that need an excluded fault, each with its reason', async () => {
+    const { state } = await suiteFor({ nodes: 3, without: ['kill'] });
+    for (const { name, nodes, needs = [] } of CONFORMANCE_CASES) {
+      const row = state.cases.find((each) => each.name === name);
+      if (nodes !== 3) expect(row?.reason).toBe(`it needs ${nodes} nodes, and the cluster has 3`);
+      else if (needs.includes('kill')) expect(row?.reason).toBe('your choice of faults rules out kill');
+      expect(row?.result).toBe(nodes !== 3 || needs.includes('kill') ? 'ruled-out' : 'unplayed');
+    }
+  });
+
+  it('says that Docker cannot stage the cases', async () => {
+    const suite = await suiteFor({ backend: 'docker' });
+    expect(suite.all()).toEqual([]);
+    expect(describeSuite(suite.state)).toBe('Conformance suite: Docker cannot stage the cases; try --backend sim.');
+  });
+
+  it('is not for a system that nothing can steer', async () => {
+    expect(await suiteFor({ system: 'pbft' })).toBeUndefined();
+  });
+
+  it("gives way to a user's scenario of the same name", () => {
+    expect(casesNamed(FIRST.name, REFERENCES)).toEqual([FIRST]);
+    expect(casesNamed('conformance', REFERENCES)).toEqual(CONFORMANCE_CASES);
+    const own = defineScenario({ name: FIRST.name, steps: [kill()] });
+    expect(casesNamed(FIRST.name, { ...REFERENCES, scenarios: new Map([[own.name, own]]) })).toEqual([]);
+  });
+
+  it('passes no case if a check of safety was undecided', async () => {
+    const suite = await suiteFor({});
+    const doubt = { reason: 'undecided', summary: 'Out of time.', isSafety: true } as const;
+    const cases = [{ name: FIRST.name, result: 'passed', elections: 2 } as const];
+    suite.learn([FIRST], { verdict: 'unknown', doubt, headline: doubt.summary, cases });
+    expect(suite.rowOf(FIRST.name)).toMatchObject({ result: 'not-reached', reason: expect.stringContaining('Out of') });
+  });
+});
+
+describe("a server's hunt", () => {
+  it('plays each case once right after its first run, and gives the lot a third of the other work', async () => {
+    const { record, made, played } = await hunted(ETCD, { runs: 40 });
+    expect(played.toSorted()).toEqual(namesWith(record, 'passed').toSorted());
+    expect(namesWith(record, 'unplayed')).toEqual([]);
+    const kinds = made.map((run) => (casesIn(run).includes(LOT) ? 'l' : casesIn(run).length > 0 ? 'c' : '-'));
+    expect(kinds.join('')).toMatch(/^-c+l-[-l]+$/);
+    const sizes = made.filter((run) => casesIn(run).includes(LOT)).map(({ nodes }) => nodes);
+    expect(sizes.slice(0, 4)).toEqual([3, 5, 3, 5]);
+    const { conformance: _, ...others } = record.sources?.bySource ?? {};
+    const total = Object.values(others).reduce((sum, { work }) => sum + work, 0);
+    expect((others['by-lot']?.work ?? 0) / total).toBeCloseTo(1 / 3, 1);
+    expect(partly(record)).toEqual([]);
+  });
+
+  it('makes the same runs on any number of threads', async () => {
+    const [one, many] = [await hunted(ETCD, { runs: 20 }, stalling), await hunted(ETCD, { runs: 20 }, stalling, 4)];
+    const sorted = (runs: RunOptions[]) => runs.toSorted((left, right) => left.seed - right.seed);
+    expect(sorted(many.made)).toEqual(sorted(one.made));
+  });
+
+  it('plays a case once more if it was not reached, which costs its properties their ticks and no more', async () => {
+    const { record, played } = await hunted(ETCD, { runs: 30 }, stalling);
+    expect(played.filter((name) => name === FIRST.name)).toHaveLength(2);
+    expect(record.conformance?.cases[0]).toMatchObject({ result: 'not-reached', step: 'S1 is elected', tries: 2 });
+    expect(partly(record).toSorted()).toEqual(ROWS[0]?.properties.toSorted());
+    expect(record.verdict).toBe('valid');
+  });
+
+  it('gives another run to the cases after a failed one', async () => {
+    const failing: Change = ([name]) =>
+      name === FIRST.name ? { cases: [{ name, result: 'failed', elections: 1 }] } : {};
+    const { record, played } = await hunted(ETCD, { runs: 20 }, failing);
+    expect(namesWith(record, 'failed')).toEqual([FIRST.name]);
+    expect(played.filter((name) => name === FIRST.name)).toHaveLength(1);
+    expect(namesWith(record, 'unplayed')).toEqual([]);
+  });
+
+  it('leaves out the scenarios of elections only while both the suite and the lot play', async () => {
+    const hasElections = async (without: string[], change?: Change) => {
+      const { record } = await hunted({ ...ETCD, without }, { runs: 25 }, change);
+      return (record.sources?.bySource['leader-changes']?.episodes ?? 0) > 0;
+    };
+    expect(await hasElections([])).toBe(false);
+    expect(await hasElections(['by-lot'])).toBe(true);
+    expect(await hasElections(['conformance'])).toBe(true);
+    expect(await hasElections([], unread)).toBe(true);
+  });
+
+  it('earns no tick with --without conformance, and still plays the lot', async () => {
+    const { record, made, played } = await hunted({ ...ETCD, without: ['conformance'] }, { runs: 4 });
+    expect(played).toEqual([]);
+    expect(made.flatMap(casesIn)).toContain(LOT);
+    expect(partly(record).toSorted()).toEqual(CHECKED.map(({ name }) => name).toSorted());
+  });
+
+  it('stops steering nodes whose messages are unread, and plays the standard scenarios at once', async () => {
+    const { record, made } = await hunted(ETCD, { runs: 10 }, unread);
+    expect(made.filter((run) => casesIn(run).length > 0)).toHaveLength(1);
+    expect(namesWith(record, 'ruled-out')).toEqual(NAMES);
+    expect(made[2]?.nemeses.some(({ options }) => options.at === 'own-code')).toBe(true);
+  });
+
+  it('follows no departure from Raft, but still an unusual error', () => {
+    const { target } = new RunDrawer(ETCD, SERVERS);
+    const warned = [{ kind: 'Vote', isDeparture: true }, { kind: 'error' }] as RunWithWarning[];
+    expect(warningsToFollow(warned, target)).toEqual(warned);
+    target.isSteered = true;
+    expect(warningsToFollow(warned, target)).toEqual([{ kind: 'error' }]);
+  });
+});
+
+describe.each([
+  ['a server', ETCD, 3, 16],
+  ['the reference', RAFT, 14, 32],
+])('the suite of %s', (_, options, few, enough) => {
+  it('goes on in a resumed hunt', async () => {
+    const first = await hunted(options, { runs: few });
+    expect(namesWith(first.record, 'unplayed').length).toBeGreaterThan(0);
+    expect(describeSuite(first.record.conformance)).toMatch(/: [1-9]\d* of \d+ cases passed, .*\d+ still to play\.$/);
+    const second = await hunted(options, { runs: enough, earlier: first.record });
+    expect(second.played.toSorted()).toEqual(namesWith(first.record, 'unplayed').toSorted());
+  });
+
+  it('is divided among shards', async () => {
+    const shards = [];
+    for (const index of [1, 2, 3]) shards.push(await hunted(options, { runs: enough, shard: { index, of: 3 } }));
+    const { store } = await smallEnvironment();
+    const { record } = await mergeShards(
+      shards.map(({ folder }) => folder),
+      store,
+    );
+    expect(shards.filter(({ played }) => played.length > 0).length).toBeGreaterThan(1);
+    expect(shards.flatMap(({ played }) => played).toSorted()).toEqual(namesWith(record, 'passed').toSorted());
+    expect(namesWith(record, 'unplayed')).toEqual([]);
+  });
+});
+
+describe('nights', () => {
+  it('continue the suite, and play it again on a new build', async () => {
+    const path = join((await smallEnvironment()).store.path, 'bugs');
+    mkdirSync(path);
+    const night = async (seed: number, runs: number, build: string) => {
+      const sim = { ...(SERVERS.backends.get('sim') as never as object), programHash: async () => build };
+      const catalogue = { ...SERVERS, backends: new Map([['sim', sim as never]]) };
+      return hunted({ ...ETCD, seed }, { runs, catalogue, bugs: await openBugFolder(path, { name: ETCD.system }) });
+    };
+    const first = await night(1, 3, 'one');
+    const second = await night(2, 16, 'one');
+    expect(second.played.toSorted()).toEqual(namesWith(first.record, 'unplayed').toSorted());
+    expect(describeSuite(second.record.conformance)).toContain(`(${first.played.length} on earlier nights)`);
+    const third = await night(3, 16, 'two');
+    expect(third.played.toSorted()).toEqual([...first.played, ...second.played].toSorted());
+  });
+});
+
+describe('a hunt of Maelstrom nodes', () => {
+  const nodes = { system: 'maelstrom', backend: 'sim', systemOptions: { bin: DURABLE_RAFT, durable: true }, seed: 1 };
+
+  it('keeps the scenarios of elections until a case shows that the nodes speak Raft', async () => {
+    const suite = (await Suite.of(new RunDrawer(nodes, REFERENCES))) as Suite;
+    expect([suite.hasLot, suite.replacesScenarios]).toEqual([true, false]);
+    const cases = [{ name: FIRST.name, result: 'passed', elections: 2 } as const];
+    suite.learn([FIRST], { verdict: 'valid', headline: '', cases });
+    expect(suite.replacesScenarios).toBe(true);
+  });
+});
+
+describe('a certification', () => {
+  async function certified(change?: Change) {
+    const made: RunOptions[] = [];
+    const environment = await smallEnvironment({ pool: poolOf(made, change) });
+    const nemeses = new Map([...REFERENCES.nemeses].filter(([name]) => ['kill', 'pause', 'raft-steps'].includes(name)));
+    const catalogue = { ...environment.catalogue, nemeses };
+    const { record, folder } = await certify({ ...SMALL, nodes: undefined }, { ...environment, catalogue });
+    return { record, made, read: (file: string) => readFileSync(join(folder, file), 'utf8') };
+  }
+
+  it('begins with the suite, and lists each case in all forms of its certificate', async () => {
+    const { record, made, read } = await certified();
+    expect(casesIn(made[0] as RunOptions)).toContain(FIRST.name);
+    expect(namesWith(record, 'unplayed')).toEqual([]);
+    expect(partly(record)).toEqual([]);
+    expect(JSON.parse(read('certificate.json')).conformance.cases).toHaveLength(NAMES.length);
+    for (const file of ['certificate.html', 'certificate.txt', 'summary.md'])
+      for (const name of NAMES) expect(read(file)).toContain(name);
+  });
+
+  it('stays valid if a case is never reached, and says why', async () => {
+    const { record, made, read } = await certified(stalling);
+    expect(made.flatMap(casesIn).filter((name) => name === FIRST.name)).toHaveLength(2);
+    expect(record.verdict).toBe((await certified()).record.verdict);
+    expect(partly(record).toSorted()).toEqual(ROWS[0]?.properties.toSorted());
+    expect(read('certificate.txt')).toContain('at "S1 is elected": nobody voted');
+    expect(read('certificate.txt')).toMatch(/◐ .*1 not reached/);
+  });
+});
+
+describe('the ticks of a system that is not checked as Raft', () => {
+  it('do not need the cases', async () => {
+    const properties = CHECKED.map((each) => ({ ...each, checks: ['linearizability'] }));
+    const { record } = await hunted(ETCD, { runs: 1 }, () => ({ properties }));
+    expect(namesWith(record, 'unplayed').length).toBeGreaterThan(0);
+    expect(partly(record)).toEqual([]);
+  });
+});
