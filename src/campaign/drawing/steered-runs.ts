@@ -89,7 +89,7 @@ function nemesesOf(steps: Steps, random: Random, tempo = 1): RunOptions['nemeses
 }
 
 function calmRun(target: TargetSystem, nodes: number, seed: number): RunOptions {
-  const { timing, scale, system } = target;
+  const { timing, scale, system, givenOptions } = target;
   const electionMs = Math.max(target.electionMs() ?? 0, timing ? electionMsOf(timing) : 0) || electionMsOf({});
   const main = target.workloadOf(target.plain(seed));
   const workload = [main, ...target.workloads].find((each) => hasReads(each, target)) ?? main;
@@ -100,6 +100,7 @@ function calmRun(target: TargetSystem, nodes: number, seed: number): RunOptions 
     workload: workload.name,
     timeLimitMs: LOAD.timeLimitMs,
     recoveryMs: scale.recoveryMs,
+    checkBudgetMs: givenOptions.fixed?.checkBudgetMs ?? scale.checkBudgetMs,
     concurrency: LOAD.concurrency,
     rate: Math.round(10 * clamp(LOAD.rates, 1000 / electionMs)) / 10,
     operationTimeoutMs: Math.round(Math.max(ownMs, PATIENCE.leastMs, PATIENCE.elections * electionMs)),

@@ -52,7 +52,7 @@ export class Suite {
     const ofAll = await obstacleToAllSteps(drawer);
     const obstacle = ofAll ?? (isLeftOut(CONFORMANCE, target) ? '--without leaves out the cases' : undefined);
     const possible = ofAll ? undefined : await drawer.possible();
-    const faults = possible?.kinds.filter((kind) => possible.tolerates(kind)) ?? [];
+    const faults = [...new Set(possible?.kinds)].filter((kind) => possible?.tolerates(kind));
     const rows: CaseRow[] = [];
     const playable: ConformanceCase[] = [];
     for (const each of cases) {

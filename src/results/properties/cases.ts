@@ -1,8 +1,10 @@
 // What the conformance suite adds to the table of properties.
+
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { SuiteState } from '../store/suite.js';
+import { OF_CLUSTER } from './catalogue.js';
 
 type Judged = Pick<CampaignRecord, 'conformance' | 'properties'>;
 
@@ -10,9 +12,14 @@ const CHECKS_OF_RAFT: readonly string[] = [RAFT_MESSAGES, 'raft-safety', 'raft-p
 
 const WITHOUT_TICK = { failed: 'failed', 'not-reached': 'not reached', unplayed: 'not played' } as const;
 
-/** Whether the nodes' messages or steps have confirmed one of Raft's properties. */
+/** Whether the nodes' messages or steps have been judged by Raft's rules. */
 function isCheckedAsRaft({ properties = [] }: Judged): boolean {
-  return properties.some(({ checks, runs }) => runs.held && checks.some((check) => CHECKS_OF_RAFT.includes(check)));
+  return properties.some(
+    ({ name, checks, runs }) =>
+      // Polling confirms the other properties in part, too.
+      (runs.held || (runs.partly && name === OF_CLUSTER.conformance.name)) &&
+      checks.some((check) => CHECKS_OF_RAFT.includes(check)),
+  );
 }
 
 /** The suite as reports show it. Undefined if the campaign has none, or its nodes may not speak Raft. */

@@ -251,6 +251,16 @@ describe.each([
   });
 });
 
+describe("the reference's hunt", () => {
+  it('varies no run of cases, plays no lot, and keeps its scenarios of elections', async () => {
+    const { record, made } = await hunted(RAFT, { runs: 20 });
+    const { made: without } = await hunted({ ...RAFT, without: ['conformance'] }, { runs: 20 });
+    expect(namesWith(record, 'passed')).toEqual(NAMES);
+    expect(record.hunt?.leads.flatMap(({ options }) => casesIn(options))).toEqual([]);
+    for (const [index, run] of made.entries()) if (casesIn(run).length === 0) expect(run).toEqual(without[index]);
+  });
+});
+
 describe('nights', () => {
   it('continue the suite, and play it again on a new build', async () => {
     const path = join((await smallEnvironment()).store.path, 'bugs');

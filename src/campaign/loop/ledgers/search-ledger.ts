@@ -129,7 +129,8 @@ export class SearchLedger implements RunLedger {
     // Do not count the scripted scenarios of an inconclusive run: it may have skipped some.
     const later = run.verdict === 'unknown' ? 0 : countScenarios(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
-    if (run.verdict !== 'unknown' && countEpisodes(options) > 0)
+    // Only a server's hunt measures its work in episodes, although any hunt plays its cases as such.
+    if (run.verdict !== 'unknown' && countEpisodes(options) > 0 && (run.yields || !run.cases))
       search.episodes = (search.episodes ?? 0) + countEpisodes(options);
     const kinds = Object.entries(counts.faults).map(([kind, { confirmed }]) => ({ [kind]: confirmed }));
     if (kinds.length > 0) search.faultKinds = sumByName([search.faultKinds, ...kinds]);

@@ -77,7 +77,8 @@ export class PaceMeter {
 
   /** Undefined until an episode has ended, or in a hunt without episodes until the load of a run has begun. */
   pace(nowMs: number, outlastsBudget: boolean): HuntPace | undefined {
-    const hasEpisodes = [...this.runs.values()].some(({ kinds }) => kinds.length > 0);
+    // Any hunt may have runs of cases.
+    const hasEpisodes = [...this.runs.values()].some(({ kinds }) => kinds.some((kind) => kind !== 'steered'));
     return hasEpisodes ? this.paceOfEpisodes(nowMs) : this.paceOfRuns(nowMs, outlastsBudget);
   }
 

@@ -8,6 +8,7 @@ import { run } from '../../../../../src/library.js';
 import { LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
+import { casesIn } from '../../../../support/campaign-runs.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../../support/program.js';
 import { requestsOf, SMALL } from '../../../../support/small-campaign.js';
 
@@ -21,7 +22,8 @@ async function plan(given: Partial<CertifyOptions>, catalogue = own) {
 
 /** The plan, and the randomized runs that the planner draws for it. */
 async function draw(given: Partial<CertifyOptions>, catalogue = own) {
-  const requests = await requestsOf({ ...SMALL, ...given }, catalogue);
+  const all = await requestsOf({ ...SMALL, ...given }, catalogue);
+  const requests = all.filter(({ options }) => casesIn(options).length === 0);
   const varied = requests.filter(isVariedRun).map(({ options, judgesService }) => ({ ...options, judgesService }));
   return { ...(await plan(given, catalogue)), requests, varied };
 }

@@ -103,7 +103,7 @@ describe('the runs of a hunt', () => {
         return { situations: [`${hash}`], options: { ...options, timeLimitMs } };
       },
     );
-    const { file } = await hunted({}, { pool, runs: 20 });
+    const { file } = await hunted({ without: ['conformance'] }, { pool, runs: 20 });
     expect([long, file.leads.length]).toEqual([5, 15]);
   });
 
