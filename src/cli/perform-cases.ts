@@ -54,8 +54,8 @@ export async function performCases(
     if (isSingle || (code !== EXIT.valid && !isRepeat)) printRun(record, environment.store.open(record.id), session);
     records.push(record);
     codes.push(code);
-    // Without any result, the cluster did not get to its first case, and another run would end alike.
-    if (isSingle || session.signal.aborted || !record.cases?.length) break;
+    // After an error, such as a cluster that does not start, another run would end alike.
+    if (isSingle || session.signal.aborted || record.error) break;
   }
   if (suite.state.noMessages) codes.push(EXIT.unknown);
   session.exitCode = WORST_FIRST.find((code) => codes.includes(code)) ?? EXIT.valid;

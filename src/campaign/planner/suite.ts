@@ -28,7 +28,7 @@ const PROPERTIES = { ...OF_RAFT, ...OF_RAFT_MESSAGES, Linearizability: OF_CLIENT
 /** A run that is unknown only for one of these reasons has still been judged to its end. */
 const HARMLESS_DOUBTS: readonly (string | undefined)[] = ['thin-evidence', 'probe-failed', 'excused'];
 
-type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 'headline'>;
+type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 'cause'>;
 
 /** The conformance suite on one cluster: which cases it can have, their runs, and what has become of each. */
 export class Suite {
@@ -120,7 +120,7 @@ export class Suite {
   /** Notes the results of a run. @param batch its cases; none for a run by lot */
   learn(batch: readonly ConformanceCase[], run: PlayedRun): void {
     const { state } = this;
-    const { cases: all = [], verdict, doubt, headline } = run;
+    const { cases: all = [], verdict, doubt, cause } = run;
     const results = all.filter(({ noMessages }) => !noMessages);
     if (results.length > 0) delete state.isPresumed;
     if (batch.length === 0)
@@ -130,14 +130,20 @@ export class Suite {
     if (results.length === 0 && all.length > 0 && !wasSteered) this.ruleOutAll();
     if (state.noMessages || isInterrupted(run)) return;
     const isJudged = verdict !== 'unknown' || HARMLESS_DOUBTS.includes(doubt?.reason);
-    const unjudged = { result: 'not-reached', step: undefined, reason: `its run gave no result: ${headline}` } as const;
+    const why =
+      verdict === 'invalid'
+        ? `had a violation before it (${cause})`
+        : doubt
+          ? `was unknown (${doubt.reason})`
+          : 'ended first';
+    const unjudged = { result: 'not-reached', step: undefined, reason: `its run ${why}` } as const;
     for (const { name } of batch) {
       const own = results.find((each) => each.name === name);
       // A case that its run did not get to needs another, unless that run got to none: the next might end alike.
       if (!own && results.length > 0) continue;
       const { result, step, reason } = own && (isJudged || own.result !== 'passed') ? own : unjudged;
       const row = this.rowOf(name);
-      Object.assign(row, { result, step, reason, tries: (row.tries ?? 0) + 1 });
+      Object.assign(row, { result, step, reason: result === 'failed' ? cause : reason, tries: (row.tries ?? 0) + 1 });
     }
   }
 

@@ -10,7 +10,7 @@ const caseRowSchema = z.object({
   properties: z.array(z.string()).describe('The properties that hold only if the case has passed or is ruled out.'),
   result: z.enum(CASE_OUTCOMES).describe('`ruled-out`: the design, the adapter or the flags leave no room for it.'),
   step: z.string().optional().describe('The step at which it ended.'),
-  reason: z.string().optional().describe('Why it was not reached, or is ruled out.'),
+  reason: z.string().optional().describe('The violation, or why it was not reached or is ruled out.'),
   tries: z.number().int().nonnegative().optional().describe('How many runs have played it.'),
   isEarlier: z.boolean().optional().describe('Present if it passed on an earlier night, with the same build.'),
 });

@@ -148,8 +148,8 @@ describe('a run of cases', () => {
     const suite = await suiteFor({});
     const doubt = { reason: 'undecided', summary: 'Out of time.', isSafety: true } as const;
     const cases = [{ name: FIRST.name, result: 'passed', elections: 2 } as const];
-    suite.learn([FIRST], { verdict: 'unknown', doubt, headline: doubt.summary, cases });
-    expect(suite.rowOf(FIRST.name)).toMatchObject({ result: 'not-reached', reason: expect.stringContaining('Out of') });
+    suite.learn([FIRST], { verdict: 'unknown', doubt, cases });
+    expect(suite.rowOf(FIRST.name)).toMatchObject({ result: 'not-reached', reason: 'its run was unknown (undecided)' });
   });
 });
 
@@ -286,7 +286,7 @@ describe('a hunt of Maelstrom nodes', () => {
     const suite = (await Suite.of(new RunDrawer(nodes, REFERENCES))) as Suite;
     expect([suite.hasLot, suite.replacesScenarios]).toEqual([true, false]);
     const cases = [{ name: FIRST.name, result: 'passed', elections: 2 } as const];
-    suite.learn([FIRST], { verdict: 'valid', headline: '', cases });
+    suite.learn([FIRST], { verdict: 'valid', cases });
     expect(suite.replacesScenarios).toBe(true);
   });
 });
