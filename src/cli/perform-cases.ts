@@ -60,7 +60,7 @@ export async function performCases(
   if (suite.state.noMessages) codes.push(EXIT.unknown);
   session.exitCode = WORST_FIRST.find((code) => codes.includes(code)) ?? EXIT.valid;
   session.print(['', ...caseLines(suite.state, { hasRules: isSingle })].join('\n'));
-  if (!isSingle) session.print(`\n${describeSuite(suite.state)}`);
+  if (!isSingle || suite.state.noMessages) session.print(`\n${describeSuite(suite.state)}`);
   session.printJson(isSingle ? (records[0] as RunRecord) : { cases: suite.state.cases, runs: records });
 }
 

@@ -7,6 +7,7 @@ import { OF_CLIENTS, OF_RAFT, OF_RAFT_MESSAGES } from '../../results/properties/
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { CaseRow, SuiteState } from '../../results/store/suite.js';
 import { backendNameOf } from '../../results/words/describe-result.js';
+import { NO_MESSAGES } from '../../results/words/describe-suite.js';
 import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
 import { CONFORMANCE_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
@@ -157,8 +158,6 @@ export class Suite {
       Object.assign(this.rowOf(name), { result: 'ruled-out', step: undefined, reason: NO_MESSAGES });
   }
 }
-
-const NO_MESSAGES = "Assay cannot read the nodes' messages as Raft's";
 
 /** Why not even the simulator can steer the system. Undefined if it can. */
 export async function whyNotSteered({ target, hasClients }: RunDrawer): Promise<string | undefined> {

@@ -3,6 +3,8 @@ import type { CaseRow, SuiteState } from '../store/suite.js';
 
 export const SUITE_HEADING = 'Conformance suite';
 
+export const NO_MESSAGES = "Assay cannot read the nodes' messages as Raft's";
+
 export const CASE_WORDS: Readonly<Record<CaseRow['result'], string>> = {
   passed: 'passed',
   failed: 'failed',
@@ -17,8 +19,8 @@ export function describeSuite(suite: SuiteState | undefined): string | undefined
 }
 
 /** The same without the heading. */
-export function describeCases({ cases, obstacle, electionsByLot }: SuiteState): string {
-  if (obstacle) return `${obstacle}.`;
+export function describeCases({ cases, obstacle, noMessages, electionsByLot }: SuiteState): string {
+  if (obstacle || noMessages) return `${obstacle ?? NO_MESSAGES}.`;
   const earlier = cases.filter(({ isEarlier }) => isEarlier).length;
   const parts = Object.entries(CASE_WORDS).flatMap(([wanted, words]) => {
     const times = cases.filter(({ result }) => result === wanted).length;
@@ -35,7 +37,7 @@ export function describeCaseEnd({ step, reason, isEarlier }: CaseRow): string {
 
 /** The rows of a table. It has none if no case could be played, because one sentence says that. */
 export function listedCases(suite: SuiteState | undefined): CaseRow[] {
-  if (!suite || suite.obstacle) return [];
+  if (!suite || suite.obstacle || suite.noMessages) return [];
   return suite.cases.toSorted((left, right) => Number(right.result === 'failed') - Number(left.result === 'failed'));
 }
 

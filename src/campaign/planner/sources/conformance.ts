@@ -12,8 +12,11 @@ import type { Suite } from '../suite.js';
 /** The lot's `share` of a server's work, and the `episodes` of each run. */
 const LOT_OF_SERVERS = { share: 1 / 3, episodes: 3 } as const;
 
-/** Without a tally of work, `every` nth run is by lot. It costs about twice as much as a random run. */
-const LOT_OF_GUESTS = { every: 5, episodes: 1 } as const;
+/**
+ * Without a tally of work, `every` nth run is by lot. It costs about three times as much as a random run. The `offset`
+ * keeps it off the turns of the standard scenarios of earlier nights.
+ */
+const LOT_OF_GUESTS = { every: 7, offset: 4, episodes: 1 } as const;
 
 /** One turn in this many may play cases again, so that a bug which ends each of their runs cannot take the whole hunt. */
 const AGAIN_EVERY = 3;
@@ -120,7 +123,7 @@ export class SteeredRuns implements Source {
 
 /** @param before the tally of a server */
 function isLotDue(number: number, before: EpisodeSources | undefined): boolean {
-  if (!before) return number % LOT_OF_GUESTS.every === 0;
+  if (!before) return number % LOT_OF_GUESTS.every === LOT_OF_GUESTS.offset;
   const { [CONFORMANCE]: _, ...shared } = before.bySource;
   const total = Object.values(shared).reduce((sum, { work }) => sum + work, 0);
   return (shared[LOT_SOURCE]?.work ?? 0) < LOT_OF_SERVERS.share * total;
