@@ -186,15 +186,14 @@ export class HostedSimNode extends SimNode {
         const onArrival = this.world.wiretap?.({ ...link.link, link }, { kind: 'message', content: message });
         const packet = new Message(route, message, onArrival);
         const { gate } = this.world;
-        gate?.wire.note(message as PartialMessage);
-        link.transmit(
-          gate
-            ? new CallbackPacket(
-                link,
-                gate.guarding(link.link, () => packet.arrive()),
-              )
-            : packet,
+        if (!gate) return link.transmit(packet);
+        gate.wire.note(message as PartialMessage);
+        const guarded = gate.guarding(
+          link.link,
+          () => route.to.alive,
+          () => packet.arrive(),
         );
+        link.transmit(new CallbackPacket(link, guarded));
       },
       onReceive: (receive) => {
         this.receive = receive;
@@ -225,11 +224,9 @@ class Message extends Packet {
     super(route.link);
   }
 
-  /** Returns whether the receiver is up. */
-  arrive(): boolean {
+  arrive(): void {
     this.onArrival?.(this.route.to.alive);
     this.route.to.deliver(this);
-    return this.route.to.alive;
   }
 
   handle(): void {

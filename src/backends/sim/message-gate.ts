@@ -8,8 +8,8 @@ import type { Scheduler } from '../network/event-queue.js';
 /** What a node has written at once. Bytes that complete no message of Raft pass whenever it is their turn. */
 interface Write {
   readonly messages: readonly PartialMessage[];
-  /** Returns false if the receiver is no longer there. */
-  deliver(): boolean;
+  /** Calls `onArrival` first, unless the receiver is no longer there. */
+  deliver(onArrival: () => void): void;
 }
 
 /** One direction of a connection, which keeps its order. A message outside any connection has a lane of its own. */
@@ -37,14 +37,18 @@ export class MessageGate {
     readonly wire: RaftWire,
   ) {}
 
-  arrive(lane: Lane, messages: readonly PartialMessage[], deliver: () => boolean): void {
+  arrive(lane: Lane, messages: readonly PartialMessage[], deliver: Write['deliver']): void {
     lane.waiting.push({ messages, deliver });
     this.advance(lane);
   }
 
   /** For a message outside any connection, which its node is sending now. Call the result when it arrives. */
-  guarding(link: Link, deliver: () => boolean): () => void {
+  guarding(link: Link, isUp: () => boolean, arrive: () => void): () => void {
     const messages = this.wire.written(link);
+    const deliver = (onArrival: () => void): void => {
+      if (isUp()) onArrival();
+      arrive();
+    };
     return () => this.arrive(new Lane(link), messages, deliver);
   }
 
@@ -74,7 +78,9 @@ export class MessageGate {
     const passes = (message: PartialMessage) => !rules || (fits(message, rules.passes) && !fits(message, rules.holds));
     while (waiting[0]?.messages.every(passes)) {
       const { messages, deliver } = waiting.shift() as Write;
-      if (deliver()) for (const message of messages) this.wire.delivered(link, message);
+      deliver(() => {
+        for (const message of messages) this.wire.delivered(link, message);
+      });
     }
     if (waiting.length > 0 && rules?.loses && !this.holds(lane) && !this.holds(lane.opposite)) {
       waiting.length = 0;

@@ -18,6 +18,9 @@ const TURNS = 5;
 /** Further turns for the longer chains of promises between a guest's answer and its client. */
 const LINGERING_TURNS = 30;
 
+/** The same from one step in Raft's words to the next, between which no event may happen. */
+const TURNS_OF_STEPS = 80;
+
 /** Events between two yields to Node's event loop, for signals, progress output and aborts. */
 const EVENTS_PER_PAUSE = 20_000;
 
@@ -160,7 +163,7 @@ export class World implements Scheduler {
       let events = 0;
       let turns = 0;
       const turn = () => {
-        if (++turns < TURNS + this.extraTurns) {
+        if (++turns < TURNS + (this.gate ? TURNS_OF_STEPS : this.extraTurns)) {
           SETTLED.then(turn);
           return;
         }

@@ -12,6 +12,7 @@ export const BY_LOT = 'by lot';
 /** The sentences of a script. `NODE` and `OTHER` are roles such as `S1`, and `OTHERS` are roles joined by "and". */
 export const SENTENCES = {
   timeOut: 'NODE times out',
+  giveUp: 'NODE gives up on its leader',
   reachTerm: 'NODE reaches the term of OTHER',
   reachTermBefore: 'NODE reaches the term before that of OTHER',
   elect: 'NODE is elected by OTHERS',
@@ -20,7 +21,7 @@ export const SENTENCES = {
   askInTerm: 'NODE asks OTHER for a vote in the term of RIVAL',
   write: 'write COUNT at NODE',
   replicate: 'NODE replicates to OTHERS',
-  replicateOld: 'NODE replicates old entries to OTHERS',
+  replicateOld: 'NODE replicates old entries to OTHER',
   overwrite: 'NODE overwrites the log of OTHER',
   reachOnce: 'NODE reaches OTHER once',
   commit: 'NODE commits COUNT with OTHERS',
@@ -28,6 +29,7 @@ export const SENTENCES = {
   snapshot: 'NODE sends a snapshot to OTHER',
   read: 'read at NODE',
   readWith: 'read at NODE with OTHERS',
+  readWithHeartbeats: 'read at NODE with only heartbeats of OTHERS',
   holdPreVote: 'hold the pre-vote from NODE to OTHER',
   holdRequest: 'hold the vote request from NODE to OTHER',
   holdVote: 'hold the vote from NODE to OTHER',

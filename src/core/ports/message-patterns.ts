@@ -24,6 +24,8 @@ export interface MessagePattern {
   /** Bounds on the last entry that the message carries or acknowledges. */
   readonly minIndex?: number | undefined;
   readonly maxIndex?: number | undefined;
+  /** The least `prevLogIndex`. */
+  readonly minPrevious?: number | undefined;
   readonly granted?: boolean | undefined;
 }
 
@@ -43,13 +45,23 @@ export function lastIndexOf(message: PartialMessage): number | undefined {
 
 export function fits(message: PartialMessage, patterns: readonly MessagePattern[] = []): boolean {
   const index = lastIndexOf(message) ?? 0;
+  const previous = ('prevLogIndex' in message && message.prevLogIndex) || 0;
   return patterns.some(
-    ({ kind, term = message.term, belowTerm = Infinity, minIndex = 0, maxIndex = Infinity, granted }) =>
+    ({
+      kind,
+      term = message.term,
+      belowTerm = Infinity,
+      minIndex = 0,
+      maxIndex = Infinity,
+      minPrevious = 0,
+      granted,
+    }) =>
       (kind === undefined || kind === kindOf(message)) &&
       message.term === term &&
       term < belowTerm &&
       minIndex <= index &&
       index <= maxIndex &&
+      minPrevious <= previous &&
       (granted === undefined || ('granted' in message && message.granted !== false) === granted),
   );
 }

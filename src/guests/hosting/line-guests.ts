@@ -175,9 +175,8 @@ export class LineGuests implements GuestRole {
       this.isDelivering = true;
       parcel.arrive();
       this.isDelivering = false;
-      return nodes.get(to)?.alive === true;
     };
-    const guarded = world.gate?.guarding(link.link, arrive) ?? arrive;
+    const guarded = world.gate?.guarding(link.link, () => nodes.get(to)?.alive === true, arrive) ?? arrive;
     const transmit = () => {
       onArrival = world.wiretap?.({ from, to, link }, { kind: 'message', content: parcel.content });
       link.transmit(new CallbackPacket(link, guarded));

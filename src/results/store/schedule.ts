@@ -18,6 +18,7 @@ const patterns = z
       belowTerm: whole,
       minIndex: whole,
       maxIndex: whole,
+      minPrevious: whole,
       granted: z.boolean().optional(),
     }),
   )

@@ -29,6 +29,7 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
     wire,
     workload,
     signal,
+    system: plan.system,
     nodes: cluster.nodes,
     load: clients.load,
     maySkip: maySkipDraws(run),

@@ -37,15 +37,23 @@ export function* termsByLot(actor: Actor, cast: readonly NodeId[], random: Rando
     if (peer && random.chance(0.5)) yield `${role(deposed)} reaches ${role(peer)} once`;
   }
 
+  /** Most campaigns can succeed, and need no further timeout because their candidate has the highest term. */
+  function drawCampaign(): { node: NodeId; voters: NodeId[] } {
+    const candidates = random.shuffle(cast.filter((each) => each !== view.leader));
+    if (random.chance(0.6)) candidates.sort((left, right) => view.of(right).term - view.of(left).term);
+    const willing = (node: NodeId) => peersOf(node).filter((peer) => view.of(node).isAsUpToDateAs(view.of(peer)));
+    const able = random.chance(0.85) ? candidates.find((node) => willing(node).length >= needed) : undefined;
+    if (able) return { node: able, voters: willing(able).slice(0, needed + Number(random.chance(0.2))) };
+    const node = random.pick(candidates);
+    return { node, voters: peersOf(node).slice(0, random.int(1, needed)) };
+  }
+
   function* term(): Generator<string> {
-    const node = random.pick(cast.filter((each) => each !== view.leader));
-    const [own, peers] = [role(node), peersOf(node)];
-    // Most voters are those with the shortest logs. The others would mostly refuse.
-    if (random.chance(0.7)) peers.sort((left, right) => view.of(left).lastIndex - view.of(right).lastIndex);
-    const voters = peers.slice(0, random.chance(0.15) ? random.int(1, peers.length || 1) : needed);
+    const { node, voters } = drawCampaign();
+    const own = role(node);
     const [voter] = voters;
     if (!voter) return yield 'release';
-    if (mayHold())
+    if (mayHold() && view.of(node).role !== 'leader')
       return yield random.pick([
         `hold the vote from ${role(voter)} to ${own}`,
         `hold the vote request from ${own} to ${role(voter)}`,

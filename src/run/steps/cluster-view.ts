@@ -21,10 +21,16 @@ export class NodeView {
   vote: { readonly term: number; readonly candidate: NodeId } | undefined;
   /** Its log is at least this long, unless a leader has shortened it since. */
   lastIndex = 0;
+  lastTerm = 0;
   /** Of its latest term as leader: its last index at the start, its commit index, and the acknowledgements that it got. */
   electedAt = 0;
   commitIndex = 0;
   readonly matched = new Map<NodeId, number>();
+
+  /** Raft §5.4.1 */
+  isAsUpToDateAs(other: NodeView): boolean {
+    return (this.lastTerm - other.lastTerm || this.lastIndex - other.lastIndex) >= 0;
+  }
 }
 
 /** The nodes of one Raft group, as their messages show them. */
@@ -63,6 +69,7 @@ export class ClusterView {
       if (!message.preVote && sender.role === 'leader' && term === sender.term) return;
       sender.role = 'candidate';
       sender.lastIndex = message.lastLogIndex ?? sender.lastIndex;
+      sender.lastTerm = message.lastLogTerm ?? sender.lastTerm;
       if (!message.preVote) Object.assign(sender, { term, vote: { term, candidate: from } });
     }
     this.hasPreVotes ||= kind === 'PreVote';
@@ -72,6 +79,7 @@ export class ClusterView {
     if (message.type === 'AppendEntriesResponse' && to === this.leader && term === this.of(to).term) {
       sender.role = 'follower';
       sender.lastIndex = lastIndexOf(message) || sender.lastIndex;
+      if ((lastIndexOf(message) ?? 0) >= this.of(to).lastIndex) sender.lastTerm = this.of(to).lastTerm;
     }
     if (message.type !== 'AppendEntries') return;
     if (sender.role !== 'leader') {
@@ -81,6 +89,7 @@ export class ClusterView {
     }
     this.ledTerm = Math.max(this.ledTerm, term);
     sender.lastIndex = Math.max(sender.lastIndex, lastIndexOf(message) ?? 0);
+    if (sender.lastIndex > sender.electedAt) sender.lastTerm = term;
     sender.commitIndex = Math.max(sender.commitIndex, message.leaderCommit ?? 0);
   }
 }

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../core/kernel/ids.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
 import { fits, type MessagePattern } from '../../core/ports/message-patterns.js';
 import { type Actor, linger, type StepTable } from './actor.js';
 import type { WireEvent } from './cluster-view.js';
@@ -10,8 +10,11 @@ const TIMEOUTS = { beforePause: 5, most: 24 } as const;
 /** By its third pre-vote, no voter still counts on the former leader. */
 const PRE_VOTES = 3;
 
+const MOST_REFUSALS = 2;
+
 const REQUEST = { kind: 'RequestVote' } as const;
 const VOTE = { kind: 'RequestVoteResponse' } as const;
+const REJECTION = { kind: 'AppendEntriesResponse', maxIndex: 0 } as const;
 const PRE_VOTE_ANSWER = { kind: 'PreVoteResponse' } as const;
 
 type Goal = (event: WireEvent) => boolean;
@@ -41,8 +44,12 @@ async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[
     // A deposed leader campaigns only once a voter has turned it away.
     const deposed = own.role === 'leader' && own.term < highest() ? [{ term: own.term }] : [];
     const refusals = [VOTE, PRE_VOTE_ANSWER].map((answer) => ({ ...answer, granted: false }));
-    const back = [REQUEST, VOTE, PRE_VOTE_ANSWER, { kind: 'AppendEntriesResponse' } as const];
-    return between(candidate, voters, [REQUEST, ...refusals, ...deposed], back);
+    const back = [REQUEST, VOTE, PRE_VOTE_ANSWER, REJECTION];
+    // A voter that leads may refuse every candidate until it is turned away itself.
+    const stale = voters.some((voter) => stage.view.of(voter).role === 'leader') ? [{ belowTerm: own.term }] : [];
+    const ofVoters = between(candidate, voters, [REQUEST, REJECTION, ...refusals, ...deposed], [...back, ...stale]);
+    const areEnough = voters.length + 1 >= majority(stage.context.nodes.length);
+    return areEnough ? ofVoters : [...ofVoters, ...preVoting(actor, candidate)()];
   };
   const campaigns = campaignCounter([candidate, ...voters]);
   const missed = `${candidate} did not campaign, or got no answer`;
@@ -87,7 +94,7 @@ async function reachTerm(
   const from = own.term;
   while (own.term < wanted()) {
     const before = campaigns(undefined);
-    if (before - (own.term - from) * 2 >= PRE_VOTES) throw new Stall(`pre-votes keep ${node} in its term`, true);
+    if (before - (own.term - from) * 2 >= PRE_VOTES) throw new Stall(`pre-votes keep ${node} in its term`, 'surely');
     if (before >= TIMEOUTS.most) throw new Stall(`${node} is too many terms behind`);
     await actor.stage.until({
       openings,
@@ -114,6 +121,26 @@ function verdicts({ stage }: Actor, candidate: NodeId, voters: readonly NodeId[]
     const { vote } = stage.view.of(candidate);
     const hasVerdict = (each: NodeId) => vote?.candidate === candidate && answered.get(each) === vote.term;
     return voters.every(hasVerdict) || voters.every((each) => (preVotes.get(each) ?? 0) >= PRE_VOTES);
+  };
+}
+
+/** The goal, unless the voters keep refusing. A candidate with enough votes would not campaign again. */
+function unlessRefused(actor: Actor, candidate: NodeId, voters: readonly NodeId[], goal: Goal): Goal {
+  let isAnswered = verdicts(actor, candidate, voters);
+  let refusals = 0;
+  return (event) => {
+    if (goal(event)) return true;
+    if (
+      refusals >= MOST_REFUSALS &&
+      event.from === candidate &&
+      event.message.type === 'RequestVote' &&
+      event.phase === 'sent'
+    )
+      throw new Stall(`${candidate} is refused`);
+    if (!isAnswered(event)) return false;
+    refusals++;
+    isAnswered = verdicts(actor, candidate, voters);
+    return false;
   };
 }
 
@@ -148,8 +175,12 @@ export const ELECTION_STEPS = {
     const { term } = own;
     // A node whose pre-votes are refused is as much of a candidate as its design allows.
     await reachTerm(actor, node, () => term + 1).catch((error) => {
-      if (!(error instanceof Stall && error.isByDesign)) throw error;
+      if (!(error instanceof Stall && error.design)) throw error;
     });
+  },
+
+  async giveUp({ stage }, [node]) {
+    await stage.until({ goal: () => stage.view.of(node).role === 'candidate', missed: `${node} did not time out` });
   },
 
   async reachTerm(actor, [node, other]) {
@@ -165,7 +196,7 @@ export const ELECTION_STEPS = {
     const { view } = actor.stage;
     const own = view.of(node);
     const leads = () => view.leader === node && voters.every((voter) => view.of(voter).term === own.term);
-    if (!leads()) await canvass(actor, node, voters, leads);
+    if (!leads()) await canvass(actor, node, voters, unlessRefused(actor, node, voters, leads));
   },
 
   ask: (actor, [node, ...voters]) => ask(actor, node, voters),
@@ -195,14 +226,16 @@ export const ELECTION_STEPS = {
         event.message.term === term
       ) {
         if ((event.message.lastLogIndex ?? Infinity) < voters.lastIndex)
-          throw new Stall(`the log of ${voter} is ahead, which refuses the vote by itself`, true);
+          throw new Stall(`the log of ${voter} is ahead, which refuses the vote by itself`, 'surely');
         isAsked = true;
       }
+      const hasMovedOn = voters.term > term || own.term > term;
+      if (hasMovedOn && isAsked) throw new Stall(`${voter} ignores candidates while it counts on a leader`, 'likely');
       if (voters.term > term) throw new Stall(`${voter} has moved on to a later term`);
       if (isAsked && event?.from === voter && event.to === node && event.kind === 'RequestVoteResponse') return true;
       const tries = campaigns(event);
       if (stage.view.hasPreVotes && own.vote?.term !== term && (tries >= PRE_VOTES || own.term >= term))
-        throw new Stall(`pre-votes keep ${node} from campaigning in that term`, true);
+        throw new Stall(`pre-votes keep ${node} from campaigning in that term`, 'likely');
       if (own.term > term && tries > 0) throw new Stall(`${node} has moved on to a later term`);
       return false;
     };
@@ -215,7 +248,7 @@ export const ELECTION_STEPS = {
     const { view } = actor.stage;
     await hold(actor, { from, to }, { ...PRE_VOTE_ANSWER, granted: true }, (goal) =>
       canvass(actor, to, [from], (event) => {
-        if (event.kind === 'RequestVote' && !view.hasPreVotes) throw new Stall('the server has no pre-votes', true);
+        if (event.kind === 'RequestVote' && !view.hasPreVotes) throw new Stall('the server has no pre-votes', 'surely');
         return goal(event);
       }),
     );
@@ -223,15 +256,22 @@ export const ELECTION_STEPS = {
 
   async holdRequest(actor, [from, to]) {
     const openings = preVoting(actor, from);
+    const campaigns = campaignCounter([from]);
     await hold(actor, { from, to }, REQUEST, (goal) =>
       actor.stage.until({
         openings: () => [...openings(), { from, to, passes: [] }],
-        goal: (event) => event !== undefined && goal(event),
+        goal: (event) => {
+          if (event && goal(event)) return true;
+          if (campaigns(event) > PRE_VOTES + 1) throw new Stall(`${from} gets too few pre-votes`);
+          return false;
+        },
         missed: `${from} did not campaign`,
       }),
     );
   },
 
   holdVote: (actor, [from, to]) =>
-    hold(actor, { from, to }, { ...VOTE, granted: true }, (goal) => canvass(actor, to, [from], goal)),
+    hold(actor, { from, to }, { ...VOTE, granted: true }, (goal) =>
+      canvass(actor, to, [from], unlessRefused(actor, to, [from], goal)),
+    ),
 } satisfies Partial<StepTable>;

@@ -34,9 +34,9 @@ class Replication {
     return Math.max(this.leader.lastIndex, expected?.term === this.term ? expected.index : 0);
   }
 
-  openings(only: MessagePattern = {}): Opening[] {
+  openings(): Opening[] {
     const { node, followers, term } = this;
-    return between(node, followers, [{ term, ...only }], [{ term }, ANSWER]);
+    return between(node, followers, [{ term }], [{ term }, ANSWER]);
   }
 
   hasReached(index: number): boolean {
@@ -49,8 +49,7 @@ class Replication {
     return this.actor.operations.write(this.node, count);
   }
 
-  /** @param only restricts what the leader may send */
-  async until(goal: (event?: WireEvent) => boolean, missed: string, only?: MessagePattern): Promise<void> {
+  async until(goal: (event?: WireEvent) => boolean, missed: string, openings = () => this.openings()): Promise<void> {
     const { stage } = this.actor;
     const isDone = (event: WireEvent | undefined): boolean => {
       if (goal(event)) return true;
@@ -59,7 +58,11 @@ class Replication {
       if (ahead) throw new Stall(`${ahead} has moved on to a later term`);
       return false;
     };
-    await stage.until({ openings: () => this.openings(only), goal: isDone, missed });
+    const isBlocked = this.followers.some((follower) => stage.isHeld(this.node, follower));
+    await stage.until({ openings, goal: isDone, missed }).catch((error) => {
+      const isBehind = isBlocked && error instanceof Stall && stage.step.includes('commits');
+      throw isBehind ? new Stall('no later message overtakes the held one', 'likely') : error;
+    });
   }
 
   untilReplicated(): Promise<void> {
@@ -79,10 +82,23 @@ class Replication {
 async function untilSnapshot(replication: Replication, follower: NodeId): Promise<void> {
   const goal = (event?: WireEvent): boolean => {
     if (replication.hasReached(replication.target))
-      throw new Stall(`${follower} has caught up without a snapshot that Assay could see`, true);
+      throw new Stall(`${follower} has caught up without a snapshot that Assay could see`, 'surely');
     return event?.to === follower && (event.kind === 'InstallSnapshot' || event.kind === 'Other');
   };
   await replication.until(goal, `${follower} was sent no snapshot`);
+}
+
+/** @param only restricts what passes in the node's term */
+async function readWith(actor: Actor, node: NodeId, others: readonly NodeId[], only: MessagePattern): Promise<void> {
+  const { stage, operations } = actor;
+  const passes = [{ term: stage.view.of(node).term, ...only }];
+  await stage.steer(between(node, others, passes, [...passes, ANSWER]));
+  // What must not pass is lost first, and takes its connection with it.
+  if (only.maxIndex !== undefined) await linger(actor, () => false);
+  const hasLeader = [node, ...others].some((each) => stage.view.of(each).role === 'leader');
+  const withinUs =
+    only.maxIndex !== undefined ? 3 * REACTION_US : hasLeader ? stage.context.patienceUs / 8 : REACTION_US;
+  await stage.watch({ goal: () => false, or: operations.read(node), withinUs });
 }
 
 export const LOG_STEPS = {
@@ -95,19 +111,31 @@ export const LOG_STEPS = {
 
   replicate: (actor, [node, ...followers]) => new Replication(actor, node, followers).untilReplicated(),
 
-  async replicateOld(actor, [node, ...followers]) {
-    const replication = new Replication(actor, node, followers);
-    const { electedAt } = replication.leader;
-    if (followers.every((follower) => actor.stage.view.of(follower).lastIndex >= electedAt))
-      throw new Stall(`${node} has no entry of an earlier term that they lack`);
-    let unfit = 0;
+  async replicateOld(actor, [node, follower]) {
+    const replication = new Replication(actor, node, [follower]);
+    const { term, leader } = replication;
+    const { electedAt } = leader;
+    const { lastIndex } = actor.stage.view.of(follower);
+    if (lastIndex >= electedAt) throw new Stall(`${node} has no entry of an earlier term that ${follower} lacks`);
+    let [unfit, isUnderWay] = [0, false];
     const goal = (event?: WireEvent): boolean => {
-      const isOwn = replication.isSending(event) && followers.includes(event.to);
-      if (isOwn && (lastIndexOf(event.message) ?? 0) > electedAt && ++unfit >= MOST_UNFIT)
-        throw new Stall(`${node} sends an entry of its own term with the old ones`, true);
-      return replication.hasReached(electedAt);
+      if (!replication.isSending(event) || event.to !== follower) return replication.hasReached(electedAt);
+      const end = lastIndexOf(event.message) ?? 0;
+      const wouldFit = end > lastIndex && !fits(event.message, [{ minPrevious: lastIndex + 1 }]);
+      isUnderWay ||= wouldFit && end <= electedAt;
+      if (wouldFit && !isUnderWay && ++unfit >= MOST_UNFIT)
+        throw new Stall(`${node} sends an entry of its own term with the old ones`, 'surely');
+      return false;
     };
-    await replication.until(goal, `${node} got no acknowledgement of its old entries`, { maxIndex: electedAt });
+    // The follower rejects what comes after its log. Once the old entries are under way, a reset could lose their answer.
+    const openings = () =>
+      between(
+        node,
+        [follower],
+        [{ term, maxIndex: electedAt }, ...(isUnderWay ? [] : [{ term, minPrevious: lastIndex + 1 }])],
+        [{ term }, ANSWER],
+      ).map((each) => ({ ...each, isExact: isUnderWay }));
+    await replication.until(goal, `${node} got no acknowledgement of its old entries`, openings);
   },
 
   async overwrite(actor, [node, follower]) {
@@ -120,7 +148,7 @@ export const LOG_STEPS = {
 
   async reachOnce({ stage }, [node, other]) {
     const { role, term } = stage.view.of(node);
-    if (role !== 'leader') throw new Stall(`${node} has stepped down`, true);
+    if (role !== 'leader') throw new Stall(`${node} has stepped down`, 'likely');
     let isDelivered = false;
     const goal = (event: WireEvent | undefined): boolean => {
       if (event?.phase !== 'delivered') return false;
@@ -129,7 +157,7 @@ export const LOG_STEPS = {
     };
     const out = [{ from: node, to: other, passes: [{ term }] }];
     const hasLeft = (): boolean => {
-      if (stage.view.of(node).role !== 'leader') throw new Stall(`${node} has stepped down`, true);
+      if (stage.view.of(node).role !== 'leader') throw new Stall(`${node} has stepped down`, 'likely');
       return false;
     };
     await stage.until({
@@ -180,12 +208,11 @@ export const LOG_STEPS = {
     await stage.watch({ goal: () => false, or: operations.read(node), withinUs: REACTION_US });
   },
 
-  async readWith({ stage, operations }, [node, ...others]) {
-    const own = stage.view.of(node);
-    const { term } = own;
-    await stage.steer(between(node, others, [{ term }], [{ term }, ANSWER]));
-    const withinUs = own.role === 'leader' ? stage.context.patienceUs / 8 : REACTION_US;
-    await stage.watch({ goal: () => false, or: operations.read(node), withinUs });
+  readWith: (actor, [node, ...others]) => readWith(actor, node, others, {}),
+
+  async readWithHeartbeats(actor, [node, ...others]) {
+    const maxIndex = Math.min(...[node, ...others].map((each) => actor.stage.view.of(each).lastIndex));
+    await readWith(actor, node, others, { maxIndex });
   },
 
   async holdEntry(actor, [from, to]) {
@@ -209,7 +236,7 @@ export const LOG_STEPS = {
     let heartbeats = 0;
     const goal = (event?: WireEvent): boolean => {
       if (!isNews && event?.phase === 'delivered' && event.to === from && ++heartbeats >= MOST_UNFIT)
-        throw new Stall('Assay cannot read the answers to heartbeats', true);
+        throw new Stall('Assay cannot read the answers to heartbeats', 'surely');
       return event?.phase === 'sent' && event.from === from && event.to === to && fits(event.message, [pattern]);
     };
     await replication.until(goal, `${from} sent no acknowledgement`);

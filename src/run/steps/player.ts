@@ -1,4 +1,5 @@
 import { BY_LOT, faultsOfScript, parseScripts, parseStep, type Script } from '../../core/contracts/raft-steps.js';
+import type { System } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -12,14 +13,15 @@ import { Processes } from './processes.js';
 import { Stage, type StageContext, Stall } from './stage.js';
 import { playStep } from './steps.js';
 
-/** How often a script is tried with other roles, and how often one of its ways may run into the server's design. */
-const ATTEMPTS = { most: 6, byDesign: 2 } as const;
+/** How often a script is tried with other roles, beyond once for each of its ways. */
+const RETRIES = 4;
 
 const POLL_US = usFromMs(20);
 
 interface PlayerContext extends StageContext, OperationsContext {
   readonly random: Random;
   readonly recoveryMs: number;
+  readonly system: System;
 }
 
 /** A script that has begun. It has no outcome if the run has ended before it. */
@@ -30,7 +32,7 @@ export interface PlayedScript {
   outcome?: Outcome;
 }
 
-type Outcome = Omit<CaseResult, 'name' | 'elections'>;
+type Outcome = Omit<CaseResult, 'name' | 'elections'> & Partial<Pick<Stall, 'design'>>;
 
 /** Plays scripts in Raft's words. Each attempt begins with equal logs and one leader, and ends by reading what it wrote. */
 export class ScriptPlayer {
@@ -63,15 +65,18 @@ export class ScriptPlayer {
   private async tryAll(all: readonly Script[], kinds: readonly FaultKind[], random: Random): Promise<Outcome> {
     const ways = all
       .filter((script) => faultsOfScript(script).every((kind) => kinds.includes(kind)))
-      .map((script) => ({ script, byDesign: 0 }));
+      .map((script) => ({ script, isInDoubt: false }));
     const stalls: Outcome[] = [];
     this.stage.isLossy = random.chance(0.5);
-    for (let way = ways.shift(); way && stalls.length < ATTEMPTS.most + all.length; way = ways.shift()) {
+    for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
       const { script } = way;
-      const outcome = await this.attempt(kinds, random, (actor, cast) => this.follow(script, actor, cast));
+      const { design, ...outcome } = await this.attempt(kinds, random, (actor, cast) =>
+        this.follow(script, actor, cast),
+      );
       if (outcome.step === undefined || this.context.signal.aborted) return outcome;
       stalls.push(outcome);
-      if (outcome.result !== 'ruled-out' || ++way.byDesign < ATTEMPTS.byDesign) ways.push(way);
+      if (design === undefined || (design === 'likely' && !way.isInDoubt))
+        ways.push({ script, isInDoubt: way.isInDoubt || design === 'likely' });
       if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
       if (ways.length === 0) return outcome;
     }
@@ -94,7 +99,7 @@ export class ScriptPlayer {
       return stage.view.ledTerm === 0
         ? { result: 'ruled-out', reason: 'Assay has read no message of a Raft leader', noMessages: true }
         : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
-    const processes = new Processes(stage, kinds);
+    const processes = new Processes(stage, kinds, context.system);
     const actor = { stage, processes, operations, expected: new Map(), commonIndex: stage.view.of(leader).lastIndex };
     const before = stage.view.elections;
     const outcome = await act(actor, [leader, ...random.shuffle(context.nodes.filter((node) => node !== leader))]);
@@ -112,14 +117,14 @@ export class ScriptPlayer {
       if (stall && harm.includes(step)) break;
       if (!stall) continue;
       const reason = stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`);
-      return { result: stall.isByDesign ? 'ruled-out' : 'not-reached', step: step.text, reason };
+      return { result: stall.design ? 'ruled-out' : 'not-reached', step: step.text, reason, design: stall.design };
     }
     return { result: 'passed' };
   }
 
   private async byLot(actor: Actor, cast: readonly NodeId[], random: Random): Promise<Outcome> {
     const { stage, processes } = actor;
-    stage.isLossy = random.chance(0.3);
+    stage.isLossy = random.chance(0.15);
     for (const term of termsByLot(actor, cast, random)) {
       for (const text of term) if (await stallOf(playStep(actor, parseStep(text), cast))) break;
       if (this.context.signal.aborted) break;

@@ -1,4 +1,5 @@
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
+import type { System } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED } from '../../core/ports/faults.js';
@@ -18,6 +19,7 @@ export class Processes {
   constructor(
     private readonly stage: Stage,
     readonly kinds: readonly FaultKind[],
+    private readonly system: Pick<System, 'changeStages' | 'leastMembers'>,
   ) {}
 
   /** The fault that has stopped the node. */
@@ -56,11 +58,23 @@ export class Processes {
     await this.stage.watch({ goal: (event) => event?.phase === 'sent' && event.from === node, or: healed });
   }
 
-  /** Asks the leader for a change of members, which {@link restoreAll} undoes. Resolves with whether it was made. */
-  async changeMembers(fault: Extract<Fault, { readonly kind: 'remove-member' }>): Promise<boolean> {
-    const injected = this.stage.context.injector.inject(RAFT_STEPS, fault);
+  /**
+   * Asks the leader to remove a node, or to make it a learner, until {@link restoreAll}.
+   *
+   * @returns whether the change was made, which may take until all messages pass again
+   * @throws Stall at once if the system does not allow the change
+   */
+  remove(node: NodeId, staysAt?: 'learner'): Promise<boolean> {
+    const { injector, nodes } = this.stage.context;
+    const { changeStages = [], leastMembers = 1 } = this.system;
+    if (staysAt && !changeStages.includes(staysAt)) throw new Stall('the adapter has no learners', 'surely');
+    if (nodes.length - this.changes.length <= leastMembers)
+      throw new Stall(`the adapter needs ${leastMembers} members`, 'surely');
+    if (!this.isFree(node) || injector.isAway(node, ['remove-member'])) throw new Stall(`another fault holds ${node}`);
+    const fault = { kind: 'remove-member', nodes: [node], wipe: false, ...(staysAt && { staysAt }) } as const;
+    const injected = injector.inject(RAFT_STEPS, fault);
     this.changes.push(injected);
-    return (await injected).injected.probe.confirmed;
+    return injected.then(({ injected: { probe } }) => probe.confirmed);
   }
 
   /** Call when all messages pass again. */

@@ -9,10 +9,10 @@ import type { ClusterView, GroupWire, WireEvent } from './cluster-view.js';
 
 /** Thrown by a step that cannot reach its goal. */
 export class Stall extends Error {
-  /** @param isByDesign whether the server's design is the cause, so that another attempt would not help */
+  /** @param design whether the server's design is the cause: surely, or if the step stalls so again */
   constructor(
     reason: string,
-    readonly isByDesign = false,
+    readonly design?: 'surely' | 'likely',
   ) {
     super(reason);
   }

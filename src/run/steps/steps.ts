@@ -23,7 +23,7 @@ async function release(actor: Actor): Promise<void> {
     event?.phase === 'delivered' &&
     held.some(({ from, to, pattern }) => from === event.from && to === event.to && fits(event.message, [pattern]));
   if (!(await stage.until({ openings: () => openings, goal, withinUs: REACTION_US })))
-    throw new Stall('the connection of the held message has been closed', true);
+    throw new Stall('the connection of the held message has been closed', 'likely');
   await linger(actor, () => false);
 }
 
@@ -53,24 +53,17 @@ const STEPS: StepTable = {
 
   async demote({ stage, processes }, [node]) {
     await stage.lift();
-    const isMade = await processes.changeMembers({
-      kind: 'remove-member',
-      nodes: [node],
-      wipe: false,
-      staysAt: 'learner',
-    });
-    if (!isMade) throw new Stall('the cluster has not made it a learner');
+    if (!(await processes.remove(node, 'learner'))) throw new Stall('the cluster has not made it a learner');
   },
 
-  async remove(actor, [leader, node]) {
-    const { stage, processes, expected } = actor;
-    const { role, term, lastIndex } = stage.view.of(leader);
-    if (role !== 'leader') throw new Stall(`${leader} does not lead`);
+  async remove({ stage, processes }, [leader, node]) {
+    const own = stage.view.of(leader);
+    const { lastIndex } = own;
+    if (stage.view.leader !== leader) throw new Stall(`${leader} does not lead`);
     await stage.steer([]);
-    void processes.changeMembers({ kind: 'remove-member', nodes: [node], wipe: false });
+    void processes.remove(node);
     // A correct leader may refuse, so the step cannot wait for an entry.
-    await stage.watch({ goal: () => stage.view.of(leader).lastIndex > lastIndex, withinUs: 10 * REACTION_US });
-    expected.set(leader, { term, index: stage.view.of(leader).lastIndex });
+    await stage.watch({ goal: () => own.lastIndex > lastIndex, withinUs: 2 * REACTION_US });
   },
 };
 

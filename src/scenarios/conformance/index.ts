@@ -2,6 +2,7 @@ import { BY_LOT, type FaultKind, faultsOfScript, parseScripts, raftSteps, type S
 import type { CaseDefinition, ConformanceCase } from './case.js';
 import { LATE_CASES } from './late-messages.js';
 import { LOG_CASES } from './logs.js';
+import { MEMBER_CASES } from './members.js';
 import { READ_CASES } from './reads.js';
 import { SNAPSHOT_CASES } from './snapshots.js';
 import { VOTE_CASES } from './votes.js';
@@ -19,10 +20,12 @@ function caseOf(definition: CaseDefinition): ConformanceCase {
 }
 
 /** Most of the cost is in the elections, and in the nodes that wait for them. */
-function costOf({ script, nodes, settings }: ConformanceCase): number {
+function costOf({ script, nodes, needs, settings }: ConformanceCase): number {
   const [first = ''] = script.split('; or; ');
   return (
-    (settings?.outrunsLog ? 1000 : 0) + 100 * nodes + (first.match(/elected|asks|times out|restarts/g)?.length ?? 0)
+    (needs.includes('remove-member') ? 2000 : settings?.outrunsLog ? 1000 : 0) +
+    100 * nodes +
+    (first.match(/elected|asks|times out|restarts/g)?.length ?? 0)
   );
 }
 
@@ -33,6 +36,7 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
   ...READ_CASES,
   ...LATE_CASES,
   ...SNAPSHOT_CASES,
+  ...MEMBER_CASES,
 ]
   .map(caseOf)
   .sort((left, right) => costOf(left) - costOf(right));

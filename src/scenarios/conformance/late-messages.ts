@@ -11,6 +11,8 @@ const REQUEST = 'hold the vote request from S2 to S1';
 const VOTE = 'hold the vote from S2 to S3';
 const ACKNOWLEDGEMENT = 'write 1 at S1; hold the acknowledgement from S2 to S1';
 
+const S1_LEADS_AGAIN = 'S3 is elected by S1; S3 replicates to S1; S1 is elected by S3';
+const S1_FOLLOWS = 'S2 is elected by S3; S2 commits 1 with S3; S3 is elected by S2 and S1';
 const OVERWRITTEN = 'then; S2 is elected by S1; S2 commits 1 with S1; read at S2 with S1';
 
 const LATE: Readonly<Record<string, Late>> = {
@@ -23,11 +25,12 @@ const LATE: Readonly<Record<string, Late>> = {
   },
   'vote request': {
     properties: ['VoteOnce', 'ElectionSafety'],
-    follower: `${REQUEST}; S3 reaches the term of S2; S3 is elected by S1; release to a follower of a later term
-               then; S2 asks S1 for a vote in the term of S3`,
-    candidate: `${REQUEST}; S3 is elected by S1; S1 times out; S1 times out; release to a candidate of a later term`,
-    leader: `${REQUEST}; S3 is elected by S1; S1 is elected by S3; release to a leader of a later term
-             then; S1 commits 1 with S3`,
+    follower: [
+      `S3 times out; S3 times out; S3 is elected by S1`,
+      `${S1_LEADS_AGAIN}; S1 replicates to S3; S3 is elected by S1`,
+    ].map((later) => `${REQUEST}; ${later}; release to a follower of a later term; then; S2 asks S1 for a vote`),
+    candidate: `${REQUEST}; S3 is elected by S1; S3 replicates to S1; S1 times out; release to a candidate of a later term`,
+    leader: `${REQUEST}; ${S1_LEADS_AGAIN}; release to a leader of a later term; then; S1 commits 1 with S3`,
   },
   vote: {
     properties: ['ElectionSafety', 'LeaderCompleteness'],
@@ -41,10 +44,8 @@ const LATE: Readonly<Record<string, Late>> = {
   },
   acknowledgement: {
     properties: ['CommitQuorum'],
-    follower: `${ACKNOWLEDGEMENT}; S3 asks S1 for a vote; release to a follower of a later term
-               then; S1 is elected by S3; S1 commits 1 with S3; read at S1 with S3`,
-    candidate: `${ACKNOWLEDGEMENT}; S3 asks S1 for a vote; S1 times out; release to a candidate of a later term
-                then; S1 is elected by S3; S1 commits 1 with S3; read at S1 with S3`,
+    follower: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; release to a follower of a later term; then; read at S1`,
+    candidate: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; S1 times out; release to a candidate of a later term; then; read at S1`,
     leader: `${ACKNOWLEDGEMENT}; S2 is elected by S3; S1 is elected by S3; write 1 at S1
              release to a leader of a later term; S1 sends a heartbeat
              then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`,

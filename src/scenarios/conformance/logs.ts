@@ -68,7 +68,6 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     rule: "A leader's own copy is on disk before it counts.",
     section: 'thesis §10.2.1',
     properties: ['LeaderCompleteness'],
-    covers: ['counts-unsynced-self'],
     script: ['S1 loses power; S1 restarts', 'S1 restarts'].map(
       (restart) => `S1 commits 1 with S2; ${restart}; S3 asks S1 for a vote; then; read at S3 with S1`,
     ),

@@ -16,7 +16,7 @@ export const READ_CASES: readonly CaseDefinition[] = [
     rule: 'A follower answers no read from a state that is behind.',
     section: 'thesis §6.4',
     properties,
-    script: 'S1 commits 1 with S2; read at S2; read at S3',
+    script: 'S1 commits 1 with S2; read at S2; read at S3; read at S3 with only heartbeats of S1',
   },
   {
     name: 'read-at-deposed-leader',
@@ -32,7 +32,15 @@ export const READ_CASES: readonly CaseDefinition[] = [
     section: '§8',
     properties,
     covers: ['reads-before-term-commit'],
-    script: 'S1 commits 1 with S2; S2 is elected by S3; read at S2; read at S2 with S3',
+    script: 'S1 commits 1 with S2; S2 is elected by S3; read at S2 with only heartbeats of S3; read at S2 with S3',
+  },
+  {
+    name: 'read-of-uncommitted-entry',
+    rule: 'A read shows no entry that may still be replaced.',
+    section: '§5.3',
+    properties,
+    script: `hold a new entry from S1 to S3; read at S1 with only heartbeats of S2
+             then; S3 is elected by S2; S3 commits 1 with S2; read at S3 with S2`,
   },
   {
     name: 'read-with-old-heartbeat',

@@ -1,4 +1,4 @@
-import type { CaseDefinition } from './case.js';
+import { behindLeader, type CaseDefinition } from './case.js';
 
 const ONE_LEADER = ['VoteOnce', 'ElectionSafety'] as const;
 const COMPLETE = ['LeaderCompleteness'] as const;
@@ -9,6 +9,8 @@ function rivals(between: string): string[] {
   return [
     `S3 pauses; S2 is elected by S1; ${between}; S3 resumes; ${asks}`,
     `hold the pre-vote from S2 to S3; S2 is elected by S1; ${between}; release; ${asks}`,
+    // A leader may refuse all candidates, so here S1 begins as a follower.
+    `S1 restarts; S3 pauses; S2 is elected by S1; ${between}; S3 resumes; ${asks}`,
     `S2 is elected by S1; ${between}; ${asks}`,
   ];
 }
@@ -17,10 +19,10 @@ function rivals(between: string): string[] {
 function rivalsAround(crash: string): string[] {
   return [
     ...rivals(`${crash}; S1 restarts`).slice(0, 2),
-    `S3 pauses; S2 times out; S2 is elected by S1; ${crash}
+    `S3 pauses; S2 times out; S2 times out; S2 is elected by S1; ${crash}
      S3 resumes; S3 reaches the term before that of S2; S3 pauses
      S1 restarts; S3 resumes; S3 asks S1 for a vote in the term of S2`,
-    rivals(`${crash}; S1 restarts`)[2] as string,
+    ...rivals(`${crash}; S1 restarts`).slice(2),
   ];
 }
 
@@ -52,7 +54,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
       // The voter lacks an entry, so it rejects a no-op that would put its log ahead.
       `S1 commits 1 with S2; S1 restarts; S1 pauses; S2 is elected by S3; S2 reaches S3 once
        S1 resumes; S1 asks S3 for a vote in the term of S2`,
-      rivals('S2 reaches S1 once')[2] as string,
+      ...rivals('S2 reaches S1 once').slice(2),
     ],
   },
   {
@@ -93,8 +95,10 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     section: 'thesis §9.6',
     properties: COMPLETE,
     covers: ['pre-votes-count-as-votes'],
-    script: `hold the pre-vote from S1 to S3; S1 is elected by S2; S1 commits 1 with S2; release
-             S3 asks S2 for a vote; then; read at S3 with S2`,
+    script: behindLeader(
+      'hold the pre-vote from S2 to S3',
+      `S1 commits 1 with S2; S2 gives up on its leader; release; S3 asks S2 for a vote; then; read at S3 with S2`,
+    ).toReversed(),
   },
   {
     name: 'half-of-the-votes',

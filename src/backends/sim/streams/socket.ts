@@ -33,7 +33,7 @@ export interface SocketHost {
    */
   transmit(segment: Segment, received: number, arrive: () => void, bytes?: Uint8Array): void;
   /** Gets the data and the end of the stream before the process does, and calls `pass` for each in its turn. */
-  readonly screen?: ((payload: Uint8Array | 'end', pass: () => boolean) => void) | undefined;
+  readonly screen?: ((payload: Uint8Array | 'end', pass: (onArrival: () => void) => void) => void) | undefined;
   /** Called when this many more bytes have become readable. */
   readonly onReadable?: ((bytes: number) => void) | undefined;
   /** Says whether a fault breaks the connection at a write of this many bytes. */
@@ -382,7 +382,7 @@ export class Socket implements Stream, Sender {
       }
       const payload = next;
       if (payload === 'open' || !this.place.screen) this.offer(payload);
-      else this.place.screen(payload, () => this.offerLate(payload));
+      else this.place.screen(payload, (onArrival) => this.offerLate(payload, onArrival));
       if (this.error && this.place.screen) return;
     }
     this.transmit({ kind: 'ack', next: this.received });
@@ -398,13 +398,12 @@ export class Socket implements Stream, Sender {
     this.owner.wake();
   }
 
-  /** Returns false if the connection has ended while the payload waited. */
-  private offerLate(payload: Uint8Array | 'end'): boolean {
-    if (this.error || this.place.power() !== 'on') return false;
-    const isRefused = this.refusesData && payload !== 'end';
-    if (isRefused) this.sever();
-    else this.offer(payload);
-    return !isRefused;
+  /** The connection may have ended while the payload waited. */
+  private offerLate(payload: Uint8Array | 'end', onArrival: () => void): void {
+    if (this.error || this.place.power() !== 'on') return;
+    if (this.refusesData && payload !== 'end') return void this.sever();
+    onArrival();
+    this.offer(payload);
   }
 
   private refuse(): void {
