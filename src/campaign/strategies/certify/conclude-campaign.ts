@@ -33,8 +33,9 @@ export const CERTIFICATION_RULES: CampaignRules = {
     const noTime = new Set(budget?.leftOut);
     const needs = plan?.needs;
     const finished = own.every(({ title }) => made.has(title) || noTime.has(title)) && (!needs || record.finished);
-    // How many runs the episodes will take is not known beforehand.
-    const progress = needs ? undefined : { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
+    // How many runs the episodes will take is not known beforehand. Runs of cases count once they are made.
+    const all = [...own.map(({ title }) => title), ...[...made].filter((title) => title.startsWith(CASES_TITLE))];
+    const progress = needs ? undefined : { done: all.filter((title) => made.has(title)).length, of: all.length };
     if (!finished || shard || !(needs || plan?.runs.length) || !plan) return { finished, progress };
     const gathered = needs && judgeEvidence(needs, record);
     // After a violation, more episodes would not change the verdict.
