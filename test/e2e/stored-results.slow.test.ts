@@ -125,7 +125,9 @@ describe('what 0b95538 stored', () => {
     const folder = await stored();
     const results = ['--results', line.startsWith('merge') ? 'merged' : 'interrupted', '--json'];
     const { exitCode, stdout } = await quickAssay(folder, [...line.split(' '), ...results]);
-    const { finished, verdict, runs, varied } = JSON.parse(stdout);
+    const { finished, verdict, runs, varied: all, conformance } = JSON.parse(stdout);
+    const varied = all.filter(({ title }: { title: string }) => !title.startsWith('conformance cases'));
+    expect(conformance.cases.filter(({ result }: { result: string }) => result === 'unplayed')).toEqual([]);
     expect([exitCode, finished, verdict, runs.length, varied.length]).toEqual([0, true, 'valid', 44, 10]);
 
     const { changes, unchecked, proved } = JSON.parse(
