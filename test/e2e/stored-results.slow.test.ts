@@ -127,7 +127,9 @@ describe('what 0b95538 stored', () => {
     const { exitCode, stdout } = await quickAssay(folder, [...line.split(' '), ...results]);
     const { finished, verdict, runs, varied: all, conformance } = JSON.parse(stdout);
     const varied = all.filter(({ title }: { title: string }) => !title.startsWith('conformance cases'));
-    expect(conformance.cases.filter(({ result }: { result: string }) => result === 'unplayed')).toEqual([]);
+    // The resumed certification plays the suite, which the stored shards lack.
+    const isPlayed = conformance?.cases.every(({ result }: { result: string }) => result !== 'unplayed');
+    expect(isPlayed).toBe(line.startsWith('merge') ? undefined : true);
     expect([exitCode, finished, verdict, runs.length, varied.length]).toEqual([0, true, 'valid', 44, 10]);
 
     const { changes, unchecked, proved } = JSON.parse(
