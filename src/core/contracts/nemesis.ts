@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
-import type { Fault, FaultKind } from '../ports/faults.js';
+import type { Fault, FaultKind, PowerDamage } from '../ports/faults.js';
 import type { ChangeStage } from '../ports/membership.js';
 import type { Ignores, OptionsSchema } from './options.js';
 import type { Abilities } from './system.js';
@@ -81,6 +81,15 @@ export interface Episode {
   moves?(heldMs: number): readonly Fault[] | undefined;
 }
 
+export interface NemesisScript {
+  /** The lines, as for `raftSteps`. */
+  readonly text: string;
+  /** How reports call it. Default: its first step. */
+  readonly name?: string | undefined;
+  /** What its power failures do beside losing all unsynced writes. Default: nothing. */
+  readonly damage?: readonly PowerDamage[];
+}
+
 /**
  * Chooses which faults are injected, round by round. The runner does the rest: it injects the faults, verifies by a
  * probe that they took effect, keeps them for `duration`, heals them and waits for `interval`. Every nemesis has these
@@ -138,10 +147,10 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    */
   upgradesTo?(options: z.output<Schema>): Readonly<Record<string, string>>;
   /**
-   * Steps in Raft's words, as for `raftSteps`, and how reports call them. The runner plays them once, and never calls `next`.
-   * Campaigns do not draw such a nemesis by themselves. Absent: the nemesis has rounds.
+   * Steps in Raft's words. The runner plays them once, and never calls `next`. Campaigns do not draw such a nemesis by
+   * themselves. Absent: the nemesis has rounds.
    */
-  script?(options: z.output<Schema>): { readonly text: string; readonly name?: string | undefined };
+  script?(options: z.output<Schema>): NemesisScript;
   /**
    * The next round. Return undefined if no fault makes sense at the moment, for example because all nodes are down: the
    * runner asks again later.

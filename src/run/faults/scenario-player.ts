@@ -177,7 +177,7 @@ export class ScenarioPlayer {
         this.progress.begun++;
         const script = step.nemesis.script?.(step.options);
         if (script) {
-          await this.context.scripts?.play(script.text, script.name, step.kinds);
+          await this.context.scripts?.play(script, step.kinds);
           continue;
         }
         const entered =

@@ -24,7 +24,7 @@ export function* termsByLot(actor: Actor, cast: readonly NodeId[], random: Rando
   function* accidents(): Generator<string> {
     if (stage.held.length > 0 && random.chance(0.25)) yield 'release';
     const node = random.pick(cast);
-    const kinds = processes.kinds.filter((kind) => kind === 'kill' || kind === 'power');
+    const kinds = processes.faults.kinds.filter((kind) => kind === 'kill' || kind === 'power');
     if (kinds.length > 0 && processes.isFree(node) && random.chance(0.08)) {
       if (random.pick(kinds) === 'power') yield `${role(node)} loses power`;
       yield `${role(node)} restarts`;

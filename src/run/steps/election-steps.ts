@@ -65,7 +65,7 @@ async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[
     if (before >= TIMEOUTS.most) throw new Stall(`${before} campaigns brought ${candidate} no such answer`);
     const rivals = voters.filter((voter) => processes.isFree(voter) && stage.view.of(voter).term >= own.term);
     const isDue = before >= pausedAt + TIMEOUTS.beforePause && own.role !== 'leader' && !stage.view.hasPreVotes;
-    if (!isDue || rivals.length === 0 || !processes.kinds.includes('pause')) continue;
+    if (!isDue || rivals.length === 0 || !processes.faults.kinds.includes('pause')) continue;
     const paused = voters.filter((voter) => processes.isFree(voter));
     for (const voter of paused) await processes.stop(voter, 'pause');
     try {

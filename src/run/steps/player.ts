@@ -1,3 +1,4 @@
+import type { NemesisScript } from '../../core/contracts/nemesis.js';
 import { BY_LOT, faultsOfScript, parseScripts, parseStep, type Script } from '../../core/contracts/raft-steps.js';
 import type { System } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -9,7 +10,7 @@ import type { CaseResult } from '../../results/store/cases.js';
 import { type Actor, REACTION_US } from './actor.js';
 import { termsByLot } from './by-lot.js';
 import { type OperationsContext, StepOperations } from './operations.js';
-import { Processes } from './processes.js';
+import { Processes, type ScriptFaults } from './processes.js';
 import { Stage, type StageContext, Stall } from './stage.js';
 import { playStep } from './steps.js';
 
@@ -44,7 +45,8 @@ export class ScriptPlayer {
   }
 
   /** @param kinds the faults that the script may use */
-  async play(text: string, given: string | undefined, kinds: readonly FaultKind[]): Promise<void> {
+  async play({ text, name: given, damage = [] }: NemesisScript, kinds: readonly FaultKind[]): Promise<void> {
+    const faults = { kinds, damage };
     const { clock, load, signal } = this.context;
     const scripts = text === BY_LOT ? undefined : parseScripts(text);
     const played: PlayedScript = {
@@ -55,22 +57,22 @@ export class ScriptPlayer {
     const random = this.context.random.fork(String(this.played.push(played)));
     const outcome = await load().reservedFor(() =>
       scripts
-        ? this.tryAll(scripts, kinds, random)
-        : this.attempt(kinds, random, (...args) => this.byLot(...args, random)),
+        ? this.tryAll(scripts, faults, random)
+        : this.attempt(faults, random, (...args) => this.byLot(...args, random)),
     );
     if (!signal.aborted) played.outcome = outcome;
   }
 
   /** The ways take turns, each with other roles. */
-  private async tryAll(all: readonly Script[], kinds: readonly FaultKind[], random: Random): Promise<Outcome> {
+  private async tryAll(all: readonly Script[], faults: ScriptFaults, random: Random): Promise<Outcome> {
     const ways = all
-      .filter((script) => faultsOfScript(script).every((kind) => kinds.includes(kind)))
+      .filter((script) => faultsOfScript(script).every((kind) => faults.kinds.includes(kind)))
       .map((script) => ({ script, isInDoubt: false }));
     const stalls: Outcome[] = [];
     this.stage.isLossy = random.chance(0.5);
     for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
       const { script } = way;
-      const { design, ...outcome } = await this.attempt(kinds, random, (actor, cast) =>
+      const { design, ...outcome } = await this.attempt(faults, random, (actor, cast) =>
         this.follow(script, actor, cast),
       );
       if (outcome.step === undefined || this.context.signal.aborted) return outcome;
@@ -88,7 +90,7 @@ export class ScriptPlayer {
   }
 
   private async attempt(
-    kinds: readonly FaultKind[],
+    faults: ScriptFaults,
     random: Random,
     act: (actor: Actor, cast: readonly NodeId[]) => Promise<Outcome>,
   ): Promise<Outcome> {
@@ -99,7 +101,7 @@ export class ScriptPlayer {
       return stage.view.ledTerm === 0
         ? { result: 'ruled-out', reason: 'Assay has read no message of a Raft leader', noMessages: true }
         : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
-    const processes = new Processes(stage, kinds, context.system);
+    const processes = new Processes(stage, faults, context.system);
     const actor = { stage, processes, operations, expected: new Map(), commonIndex: stage.view.of(leader).lastIndex };
     const before = stage.view.elections;
     const outcome = await act(actor, [leader, ...random.shuffle(context.nodes.filter((node) => node !== leader))]);

@@ -2,9 +2,15 @@ import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import type { System } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED } from '../../core/ports/faults.js';
+import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED, type PowerDamage } from '../../core/ports/faults.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
 import { type Stage, Stall } from './stage.js';
+
+/** The faults that a script may use. */
+export interface ScriptFaults {
+  readonly kinds: readonly FaultKind[];
+  readonly damage: readonly PowerDamage[];
+}
 
 /** A server may not finish its start without a quorum. The steps must give it one well before that counts as a failure. */
 const LONGEST_START_US = usFromMs(12_000);
@@ -15,10 +21,9 @@ export class Processes {
   private readonly returning = new Map<NodeId, { readonly sinceUs: Micros; readonly healed: Promise<void> }>();
   private readonly changes: Promise<ActiveFault>[] = [];
 
-  /** @param kinds the faults that the script may use */
   constructor(
     private readonly stage: Stage,
-    readonly kinds: readonly FaultKind[],
+    readonly faults: ScriptFaults,
     private readonly system: Pick<System, 'changeStages' | 'leastMembers'>,
   ) {}
 
@@ -44,7 +49,7 @@ export class Processes {
     const or = this.returning.get(node)?.healed;
     if (or) await stage.watch({ goal: () => false, or, missed: `${node} has not answered since its return` });
     const nodes = [node];
-    const fault: Fault = kind === 'power' ? { kind, nodes, damage: [LOSE_ALL_UNSYNCED] } : { kind, nodes };
+    const fault: Fault = kind === 'power' ? { kind, nodes, damage: [...this.faults.damage, LOSE_ALL_UNSYNCED] } : { kind, nodes };
     this.stopped.set(node, { kind, injected: stage.context.injector.inject(RAFT_STEPS, fault) });
     if (kind !== 'pause') stage.view.of(node).role = 'follower';
   }

@@ -47,7 +47,7 @@ export const READ_CASES: readonly CaseDefinition[] = [
     rule: 'Only answers to messages that were sent after a read confirm it.',
     section: 'thesis §6.4',
     properties,
-    covers: ['counts-old-rounds', 'lease-from-answer'],
+    covers: ['counts-old-rounds'],
     script: ['', 'write 1 at S1; '].flatMap((write) =>
       atDeposedLeader(
         `${write}hold the acknowledgement from S2 to S1`,

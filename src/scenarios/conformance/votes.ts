@@ -94,7 +94,6 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     rule: 'A node compares the logs again after its pre-vote.',
     section: 'thesis §9.6',
     properties: COMPLETE,
-    covers: ['pre-votes-count-as-votes'],
     script: behindLeader(
       'hold the pre-vote from S2 to S3',
       `S1 commits 1 with S2; S2 gives up on its leader; release; S3 asks S2 for a vote; then; read at S3 with S2`,

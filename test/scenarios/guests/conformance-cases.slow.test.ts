@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { raftSteps } from '../../../src/core/contracts/raft-steps.js';
+import { CONFORMANCE_CASES, stepsByLot } from '../../../src/scenarios/conformance/index.js';
+import { withNemesisOptions } from '../../../src/core/contracts/scenario-steps.js';
+import { caseSteps, playCase, playSteps } from '../../support/cases.js';
+
+const server = (mistake = 'none') => ({ system: 'tcp-raft', systemOptions: { mistake } });
+
+/** The cases that the design of this server rules out: it has one connection to a peer, and none of those features. */
+const RULED_OUT = /overtaken|pre-vote|snapshot|compaction/;
+
+describe('a server without a trace', () => {
+  it.each([3, 4, 5])('fails no case of %i nodes if it is correct, and reaches nine in ten of the others', async (nodes) => {
+    const names = CONFORMANCE_CASES.filter((each) => each.nodes === nodes && !each.needs.includes('remove-member')).map(({ name }) => name);
+    const steps = names.flatMap(caseSteps).map((step, at) => withNemesisOptions(step, { episode: String(at + 1) }));
+    const { verdict, cases = [] } = await playSteps(server(), steps);
+    const having = (result: string) => cases.filter((each) => each.result === result).map(({ name }) => name);
+    expect([verdict, cases.map(({ name }) => name)]).toEqual(['valid', names]);
+    expect(having('passed').filter((name) => RULED_OUT.test(name))).toEqual([]);
+    expect(having('passed').length).toBeGreaterThanOrEqual(Math.floor(0.9 * names.filter((name) => !RULED_OUT.test(name)).length));
+  });
+
+  it.each([
+    ['votes-twice', 'one-vote'],
+    ['no-own-vote', 'own-vote'],
+    ['heartbeat-clears-vote', 'vote-after-heartbeat'],
+    ['forgets-vote', 'vote-after-crash'],
+    ['no-folder-sync', 'vote-after-power-failure'],
+    ['no-folder-sync', 'entry-after-power-failure'],
+    ['forgets-term', 'term-after-crash'],
+    ['compares-only-terms', 'shorter-log'],
+    ['compares-only-lengths', 'longer-older-log'],
+    ['half-is-enough', 'half-of-the-votes'],
+    ['half-is-enough', 'commit-by-half'],
+    ['keeps-votes', 'votes-of-two-terms'],
+    ['counts-old-votes', 'late-vote-at-candidate'],
+    ['obeys-old-leaders', 'deposed-leader'],
+    ['obeys-old-leaders', 'late-entries-at-follower'],
+    ['commits-old-terms', 'figure-8'],
+    ['ignores-previous-term', 'previous-term'],
+    ['keeps-conflicts', 'replaced-entries'],
+    ['answers-by-index', 'replaced-entries'],
+    ['acknowledges-own-log', 'longer-log-of-follower'],
+    ['acknowledges-whole-log', 'entry-after-acknowledgement'],
+    ['keeps-match', 'reelected-leader'],
+    ['counts-old-acknowledgements', 'late-acknowledgement-of-replaced-entries'],
+    ['reads-locally', 'read-at-deposed-leader'],
+    ['reads-locally', 'read-at-new-leader'],
+    ['reads-locally', 'read-with-minority'],
+  ])('that makes the mistake %s fails the case %s', async (mistake, name) => {
+    const { verdict, cases: results } = await playCase(server(mistake), name);
+    expect([verdict, results?.[0]?.result]).toEqual(['invalid', 'failed']);
+  });
+});
+
+it('a step that stalls is named with its reason, and changes no verdict', async () => {
+  const { verdict, cases } = await playSteps(server(), raftSteps('S1 commits 1 with S2; S3 is elected by S2'));
+  expect(verdict).toBe('valid');
+  expect(cases).toMatchObject([{ result: 'not-reached', step: 'S3 is elected by S2', reason: 'S3 is refused' }]);
+});
+
+it.each([3, 5])('steps by lot elect many leaders among %i correct servers', async (nodes) => {
+  const { verdict, cases } = await playSteps(server(), stepsByLot(nodes, ['kill', 'power', 'pause']));
+  expect(verdict).toBe('valid');
+  expect(cases?.[0]?.elections).toBeGreaterThanOrEqual(15);
+});

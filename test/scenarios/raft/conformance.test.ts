@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
+import { raftSteps } from '../../../src/core/contracts/raft-steps.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import { run } from '../../../src/library.js';
+import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { stepsByLot } from '../../../src/scenarios/conformance/index.js';
+import { caseCatalogue, caseSteps, playCase, playSteps } from '../../support/cases.js';
+import { DURABLE_RAFT } from '../../support/durable-raft.js';
+
+const SERVER = { system: 'tcp-raft' };
+const MAELSTROM = { system: 'maelstrom', workload: 'lin-kv', systemOptions: { bin: DURABLE_RAFT, durable: true } };
+
+it.each([
+  ['elect-no-uptodate-check', 'shorter-log'],
+  ['read-index-before-term-commit', 'read-at-new-leader'],
+  ['repl-reply-from-old-leadership-counted', 'late-acknowledgement-at-leader'],
+  ['member-learner-decides', 'commit-by-learner'],
+  ['member-change-before-term-commit', 'change-at-new-leader'],
+  ['member-changes-overlap', 'overlapping-changes'],
+])('the reference with %s fails the case %s, and passes it without', async (mutant, name) => {
+  expect((await playCase({ system: 'raft', systemOptions: { mutant } }, name)).cases?.[0]?.result).toBe('failed');
+  expect(await playCase({ system: 'raft' }, name)).toMatchObject({ verdict: 'valid', cases: [{ result: 'passed' }] });
+});
+
+it('a Maelstrom node that does not sync its log fails a case, and passes it if it does', async () => {
+  const careless = { ...MAELSTROM, systemOptions: { ...MAELSTROM.systemOptions, args: '--bug no-fsync' } };
+  expect((await playCase(careless, 'entry-after-power-failure')).cases?.[0]?.result).toBe('failed');
+  expect((await playCase(MAELSTROM, 'entry-after-power-failure')).cases?.[0]?.result).toBe('passed');
+});
+
+it.each([{ system: 'raft' }, SERVER, MAELSTROM])('the schedule of steps by lot repeats their run: $system', async (cluster) => {
+  const recorder = new ScheduleRecorder();
+  const historyInto = (lines: string[]) => (event: RunEvent) => {
+    if (['invoke', 'ok', 'fail', 'info'].includes(event.kind)) lines.push(`${event.timeUs} ${event.kind}`);
+  };
+  const [played, replayed]: [string[], string[]] = [[], []];
+  const onEvent = (event: RunEvent) => [recorder.observe(event), historyInto(played)(event)];
+  const { options } = await playSteps(cluster, stepsByLot(3, ['kill', 'pause']), { onEvent });
+  const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+  await run(scheduled, { catalogue: caseCatalogue, onEvent: historyInto(replayed) });
+  expect(played.length).toBeGreaterThan(20);
+  expect(replayed.slice(0, played.length / 2)).toEqual(played.slice(0, played.length / 2));
+});
+
+it('the story of a failed case is its steps, and its schedule passes once the mistake is mended', async () => {
+  const recorder = new ScheduleRecorder();
+  const faulty = { ...SERVER, systemOptions: { mistake: 'compares-only-terms' } };
+  const failed = await playSteps(faulty, caseSteps('shorter-log'), { onEvent: recorder.observe });
+  const scheduled = recorder.scheduled(failed.options, firstFailureOf(failed) ?? { rule: '', checker: '' });
+  const { verdict, story = [] } = await run(scheduled, { catalogue: caseCatalogue });
+  expect(verdict).toBe('invalid');
+  expect(story.join('\n')).toMatch(/step "n\d commits 1 with n\d".*step "n\d asks n\d for a vote"/s);
+  expect((await run({ ...scheduled, systemOptions: {} }, { catalogue: caseCatalogue })).verdict).toBe('valid');
+});
+
+it('a system whose messages Assay cannot read is refused the steps', async () => {
+  await expect(playSteps({ system: 'pbft', nodes: 4 }, raftSteps('S2 times out'))).rejects.toThrow(/only the simulator can stage/);
+});

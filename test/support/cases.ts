@@ -1,0 +1,41 @@
+import { fileURLToPath } from 'node:url';
+import type { Steps } from '../../src/core/contracts/scenario-steps.js';
+import { run } from '../../src/library.js';
+import type { RunOptions, RunRecord } from '../../src/results/store/run-record.js';
+import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
+import { CONFORMANCE_CASES, stepsOfCase } from '../../src/scenarios/conformance/index.js';
+
+/** The folder whose system `tcp-raft` makes the mistake that its option names. */
+export const TCP_RAFT_FOLDER = fileURLToPath(new URL('../guests/javascript/raft', import.meta.url));
+
+export const caseCatalogue = await loadCatalogue(TCP_RAFT_FOLDER);
+
+/** A case is tried with other seeds until it is reached, so no test needs a lucky one. */
+const MOST_SEEDS = 6;
+
+type Cluster = Pick<RunOptions, 'system'> & Partial<RunOptions>;
+
+export function caseSteps(name: string): Steps {
+  const found = CONFORMANCE_CASES.find((each) => each.name === name);
+  if (!found) throw new Error(`there is no case ${name}`);
+  return stepsOfCase(found, ['kill', 'power', 'pause', 'remove-member']);
+}
+
+export function playSteps(cluster: Cluster, steps: Steps, environment: Parameters<typeof run>[1] = {}): Promise<RunRecord> {
+  const nemeses = steps.map(({ name, options }) => ({ name, options }));
+  const load = { rate: 1, concurrency: 18, timeLimitMs: 1200, operationTimeoutMs: 2000 };
+  const seed = Number(process.env.ASSAY_CASE_SEED ?? 1);
+  return run(
+    { backend: 'sim', nodes: steps[0]?.nodes ?? 3, seed, ...load, ...cluster, nemeses },
+    { catalogue: caseCatalogue, ...environment },
+  );
+}
+
+/** The first run in which the case has another result than "not reached". */
+export async function playCase(cluster: Cluster, name: string): Promise<RunRecord> {
+  for (let tries = 1; ; tries++) {
+    const seed = MOST_SEEDS * Number(process.env.ASSAY_CASE_SEED ?? 1) + tries;
+    const record = await playSteps({ ...cluster, seed }, caseSteps(name));
+    if (record.cases?.[0]?.result !== 'not-reached' || tries === MOST_SEEDS) return record;
+  }
+}
