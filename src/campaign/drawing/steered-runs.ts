@@ -1,6 +1,6 @@
 // The runs whose episodes are steps in Raft's words: cases of the conformance suite, or steps by lot.
 
-import type { Steps } from '../../core/contracts/scenario-steps.js';
+import { type Steps, withNemesisOptions } from '../../core/contracts/scenario-steps.js';
 import { variedAmong } from '../../core/contracts/system-groups.js';
 import type { Workload } from '../../core/contracts/workload.js';
 import { clamp } from '../../core/kernel/bounds.js';
@@ -34,7 +34,7 @@ export function getsTinyLimits(steps: Steps, { isVariable, givenOptions }: Targe
   return isVariable && !givenOptions.fixed?.systemOptions && runPreferencesOf(steps).outrunsLog === true;
 }
 
-/** A run with one episode for each script, and no other fault unless its evidence needs one at the end. */
+/** A run with one episode for each script, and no other fault. */
 export async function steeredRun(
   drawer: RunDrawer,
   scripts: readonly Steps[],
@@ -49,8 +49,13 @@ export async function steeredRun(
   const tiny = isTiny && variedAmong(system, drawOptions(system.options, random.fork('limits'), ONLY_TINY));
   const limited =
     tiny && (await possible.tolerable({ ...calm, systemOptions: { ...tiny, ...givenOptions.systemOptions } }));
-  const episodes = scripts.map((steps) => ({ nemeses: nemesesOf(steps, random, scale.measuredTempo) }));
-  return (await withEpisodes(limited || calm, episodes, possible)).run;
+  const without = givenOptions.without?.includes('recent-names') ? { without: 'recent-names' } : {};
+  const episodes = scripts.map((steps) => ({
+    nemeses: nemesesOf(steps.map((step) => withNemesisOptions(step, without)), random, scale.measuredTempo),
+  }));
+  const { run } = await withEpisodes(limited || calm, episodes, possible);
+  // The results of the scripts are their evidence.
+  return { ...run, nemeses: run.nemeses.filter(({ options }) => options.until !== 'evidence') };
 }
 
 /** Why the cluster cannot have the steps. Undefined if it can. */

@@ -1,3 +1,4 @@
+import { isSteered } from '../../core/ports/steering.js';
 import { STALL_RESTART_NEMESIS } from '../../checkers/liveness/health.js';
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { runsDuringFaults, TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
@@ -136,14 +137,15 @@ export class ScheduleRecorder {
       .map((span) => this.scheduledAs(span))
       .map((fault) => ({ ...fault, untilUs: fault.untilUs ?? endUs, ...leaderAt(fault.fromUs) }));
     const hasCommands = this.invocations[0]?.f === TEST_COMMAND_F;
-    // The time limit of a run with episodes, or of one that waits for a majority, a restart or a twin, is only the
+    // The time limit of a run with episodes, or of one that waits for a majority, a restart, a twin or a step, is only the
     // least length of its load.
     const hasEpisodes = countEpisodes(options) > 0;
     const treasons = faults.flatMap(({ fault }) => (fault.kind === 'byzantine' ? [fault] : []));
     // A traitor that is down has no part in a meeting.
     const { traitors } = this.timeline;
     const hasMeeting = treasons.some(({ against }) => traitors.size + against.length >= options.nodes);
-    const hasWaited = options.heal === 'majority-first' || options.restartsCrashed || hasMeeting;
+    const hasSteps = faults.some(({ fault }) => isSteered(fault));
+    const hasWaited = options.heal === 'majority-first' || options.restartsCrashed || hasMeeting || hasSteps;
     const longer = !hasCommands &&
       (hasEpisodes || (hasWaited && !options.schedule)) && {
         ...(hasEpisodes && { lean: true }),

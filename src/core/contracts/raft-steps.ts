@@ -26,6 +26,7 @@ export const SENTENCES = {
   reachOnce: 'NODE reaches OTHER once',
   commit: 'NODE commits COUNT with OTHERS',
   heartbeat: 'NODE sends a heartbeat',
+  onlyHeartbeats: 'NODE sends only heartbeats to OTHER',
   snapshot: 'NODE sends a snapshot to OTHER',
   read: 'read at NODE',
   readWith: 'read at NODE with OTHERS',

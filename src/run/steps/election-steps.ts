@@ -19,15 +19,16 @@ const PRE_VOTE_ANSWER = { kind: 'PreVoteResponse' } as const;
 
 type Goal = (event: WireEvent) => boolean;
 
-/** Counts each campaign of some nodes once, although it has a message for each peer. */
+/** Counts each campaign of some nodes once, although it has a message for each peer, and may repeat them. */
 function campaignCounter(nodes: readonly NodeId[]): (event: WireEvent | undefined) => number {
   const firstPeer = new Map<string, NodeId>();
   let count = 0;
   return (event) => {
     if (event?.phase !== 'sent' || event.message.type !== 'RequestVote' || !nodes.includes(event.from)) return count;
     const key = `${event.from} ${event.kind} ${event.message.term}`;
+    // The pre-votes of many campaigns have one term.
+    if (!firstPeer.has(key) || (event.kind === 'PreVote' && firstPeer.get(key) === event.to)) count++;
     if (!firstPeer.has(key)) firstPeer.set(key, event.to);
-    if (firstPeer.get(key) === event.to) count++;
     return count;
   };
 }
@@ -94,7 +95,7 @@ async function reachTerm(
   const from = own.term;
   while (own.term < wanted()) {
     const before = campaigns(undefined);
-    if (before - (own.term - from) * 2 >= PRE_VOTES) throw new Stall(`pre-votes keep ${node} in its term`, 'surely');
+    if (actor.stage.view.hasPreVotes && before - (own.term - from) * 2 >= PRE_VOTES) throw new Stall(`pre-votes keep ${node} in its term`, 'surely');
     if (before >= TIMEOUTS.most) throw new Stall(`${node} is too many terms behind`);
     await actor.stage.until({
       openings,

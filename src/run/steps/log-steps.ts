@@ -210,9 +210,21 @@ export const LOG_STEPS = {
 
   readWith: (actor, [node, ...others]) => readWith(actor, node, others, {}),
 
-  async readWithHeartbeats(actor, [node, ...others]) {
-    const maxIndex = Math.min(...[node, ...others].map((each) => actor.stage.view.of(each).lastIndex));
-    await readWith(actor, node, others, { maxIndex });
+  readWithHeartbeats: (actor, [node, ...others]) => readWith(actor, node, others, { maxIndex: actor.commonIndex }),
+
+  async onlyHeartbeats(actor, [node, follower]) {
+    const replication = new Replication(actor, node, [follower]);
+    const passes = [{ term: replication.term, maxIndex: actor.commonIndex }];
+    let [unfit, isFresh] = [0, false];
+    const goal = (event?: WireEvent): boolean => {
+      if (event?.from !== node || event.to !== follower || event.kind !== 'AppendEntries') return false;
+      if (event.phase === 'delivered') return isFresh && event.message.term === replication.term;
+      isFresh ||= fits(event.message, passes);
+      if (!isFresh && ++unfit >= MOST_UNFIT) throw new Stall(`${node} sends its entries with each heartbeat`, 'surely');
+      return false;
+    };
+    await replication.until(goal, `${follower} got no heartbeat`, () => between(node, [follower], passes, [ANSWER]));
+    await linger(actor, () => false);
   },
 
   async holdEntry(actor, [from, to]) {

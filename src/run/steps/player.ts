@@ -69,7 +69,8 @@ export class ScriptPlayer {
       .filter((script) => faultsOfScript(script).every((kind) => faults.kinds.includes(kind)))
       .map((script) => ({ script, isInDoubt: false }));
     const stalls: Outcome[] = [];
-    this.stage.isLossy = random.chance(0.5);
+    // The messages that wait give the harm more ways to show.
+    this.stage.isLossy = false;
     for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
       const { script } = way;
       const { design, ...outcome } = await this.attempt(faults, random, (actor, cast) =>

@@ -67,7 +67,10 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     rule: 'A node rejects the leader of an earlier term, which then steps down.',
     section: '§5.1',
     properties: ['ElectionSafety', 'LeaderCompleteness'],
-    script: deposedLeader(''),
+    script: behindLeader(
+      'S2 is elected by S3; S2 commits 1 with S3',
+      'write 1 at S1; S1 reaches S3 once; then; read at S1; S3 is elected by S1; S3 commits 1 with S1; read at S3 with S1',
+    ),
   },
   {
     name: 'term-after-crash',

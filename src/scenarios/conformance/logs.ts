@@ -11,7 +11,7 @@ const S1_SERVES = 'S1 is elected by S2; S1 commits 1 with S2; read at S1 with S2
 
 /** S1's log conflicts with that of a leader whose first message comes after the conflict. */
 function conflicts(afterwards: string): string[] {
-  const others = 'S2 is elected by S3; S2 commits 2 with S3';
+  const others = 'S2 is elected by S3; S2 commits 1 with S3; S2 commits 1 with S3';
   const repair = `S3 overwrites the log of S1; S3 commits 1 with S1; S3 sends a heartbeat; ${afterwards}`;
   return [
     `write 5 at S1; ${others}; S3 is elected by S2 and S1; ${repair}`,
@@ -25,7 +25,7 @@ export function reelected(acknowledgement: string, afterwards = ''): string[] {
     (voters) =>
       `write 6 at S1; ${acknowledgement}
        S3 is elected by ${voters}; S3 commits 1 with S4 and S5; S3 overwrites the log of S1
-       S1 is elected by S4 and S5; write 1 at S1; ${afterwards}; S1 replicates to S4; S1 sends a heartbeat
+       S1 is elected by S4 and S5; write 5 at S1; ${afterwards}; S1 replicates to S4; S1 sends a heartbeat
        then; S3 is elected by S5 and S2; S3 commits 1 with S5 and S2; read at S3 with S5 and S2`,
   );
 }
@@ -116,6 +116,17 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     properties: SAME_LOGS,
     covers: ['no-previous-term-check'],
     script: conflicts(`then; ${S1_SERVES}`),
+  },
+  {
+    name: 'heartbeat-at-conflicting-log',
+    rule: "A follower commits only entries that it knows to be the leader's.",
+    section: 'Figure 2',
+    properties: ['StateMachineSafety'],
+    script: ['S3', 'S3 and S1'].map(
+      (voters) =>
+        `write 5 at S1; S2 is elected by ${voters}; S2 commits 2 with S3; S2 sends only heartbeats to S1
+         then; S2 replicates to S1; ${S1_SERVES}`,
+    ),
   },
   {
     name: 'longer-log-of-follower',

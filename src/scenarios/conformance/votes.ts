@@ -100,6 +100,15 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     ).toReversed(),
   },
   {
+    name: 'late-pre-vote',
+    rule: 'A candidate does not count a pre-vote as a vote.',
+    section: 'thesis §9.6',
+    properties: ['ElectionSafety'],
+    covers: ['pre-votes-count-as-votes'],
+    script: `hold the pre-vote from S2 to S3; S3 times out; release
+             then; S2 is elected by S1; S2 commits 1 with S1`,
+  },
+  {
     name: 'half-of-the-votes',
     rule: 'Two of four nodes elect no leader.',
     section: '§5.2',

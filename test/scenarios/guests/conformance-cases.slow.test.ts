@@ -7,7 +7,7 @@ import { caseSteps, playCase, playSteps } from '../../support/cases.js';
 const server = (mistake = 'none') => ({ system: 'tcp-raft', systemOptions: { mistake } });
 
 /** The cases that the design of this server rules out: it has one connection to a peer, and none of those features. */
-const RULED_OUT = /overtaken|pre-vote|snapshot|compaction/;
+const RULED_OUT = /overtaken|heartbeat-at|pre-vote|snapshot|compaction/;
 
 describe('a server without a trace', () => {
   it.each([3, 4, 5])('fails no case of %i nodes if it is correct, and reaches nine in ten of the others', async (nodes) => {
@@ -38,6 +38,7 @@ describe('a server without a trace', () => {
     ['obeys-old-leaders', 'late-entries-at-follower'],
     ['commits-old-terms', 'figure-8'],
     ['ignores-previous-term', 'previous-term'],
+    ['commits-before-check', 'previous-term'],
     ['keeps-conflicts', 'replaced-entries'],
     ['answers-by-index', 'replaced-entries'],
     ['acknowledges-own-log', 'longer-log-of-follower'],

@@ -14,7 +14,7 @@ const MAELSTROM = { system: 'maelstrom', workload: 'lin-kv', systemOptions: { bi
 it.each([
   ['elect-no-uptodate-check', 'shorter-log'],
   ['read-index-before-term-commit', 'read-at-new-leader'],
-  ['repl-reply-from-old-leadership-counted', 'late-acknowledgement-at-leader'],
+  ['repl-reply-from-old-leadership-counted', 'late-acknowledgement-of-replaced-entries'],
   ['member-learner-decides', 'commit-by-learner'],
   ['member-change-before-term-commit', 'change-at-new-leader'],
   ['member-changes-overlap', 'overlapping-changes'],

@@ -10,7 +10,6 @@ const WITHOUT_CASE: Readonly<Record<string, string>> = {
   sessions: "no step repeats a client's request",
   'pre-vote-raises-terms': 'it harms only availability',
   'campaigns-without-pre-votes': 'it harms only availability',
-  'pre-votes-count-as-votes': 'no step delays a pre-vote into the election',
   'compacts-uncommitted': 'no step makes a node with uncommitted entries take a snapshot',
   'snapshot-discards-suffix': 'it needs a snapshot that ends within a matching log',
   'removed-leader-counts-itself': 'the removed leader must then lose an election to one of two others',

@@ -127,6 +127,8 @@ const HANDLERS = {
     role = 'follower';
     if (makes('heartbeat-clears-vote')) vote = null;
     wait();
+    if (makes('commits-before-check')) committed = Math.max(committed, Math.min(leaderCommit, last()));
+    apply();
     if (prevLogIndex > last() || (log[prevLogIndex].term !== prevLogTerm && !makes('ignores-previous-term')))
       return refusal;
     for (const [at, entry] of entries.entries()) {
