@@ -35,7 +35,8 @@ export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
       checkers: [...run.checkers, sdk.checker],
       awaitsSilence,
       memberChanges: () => run.members.changes,
-      onViolation: () => endAtViolation(run),
+      // Steps go on during a change of members. The history has that fault only once it is made, and a schedule needs it.
+      onViolation: () => (run.raftWire && run.progress.testbed?.injector.isChangingMembers) || endAtViolation(run),
     });
   const onSilence = (isHealed: boolean): void => {
     const hasCrashed = run.crashes.hasViolation?.() || sdk.checker.hasPanic();

@@ -57,7 +57,7 @@ async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[
   for (let isDone = false, pausedAt = 0; !isDone; ) {
     const before = campaigns(undefined);
     const isRoundOver = (event: WireEvent | undefined): boolean => {
-      isDone = event !== undefined && goal(event);
+      isDone ||= event !== undefined && goal(event);
       return isDone || campaigns(event) > before;
     };
     await stage.until({ openings, goal: isRoundOver, missed });

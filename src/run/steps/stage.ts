@@ -7,6 +7,12 @@ import type { MessagePattern } from '../../core/ports/message-patterns.js';
 import type { ActiveFault, FaultInjector } from '../faults/fault-injector.js';
 import type { ClusterView, GroupWire, WireEvent } from './cluster-view.js';
 
+/**
+ * How long after a message the next step begins. No message arrives so soon, and the sender's turn is over by then. A
+ * schedule could not repeat the order of a fault and an event in the same microsecond.
+ */
+const DECISION_US = 317;
+
 /** Thrown by a step that cannot reach its goal. */
 export class Stall extends Error {
   /** @param design whether the server's design is the cause: surely, or if the step stalls so again */
@@ -29,7 +35,7 @@ export interface Opening extends Link {
 export interface Wait {
   /** Asked again after each message. Default: no link is open. */
   readonly openings?: () => readonly Opening[];
-  /** Gets each message, and is also asked once without any. @throws Stall */
+  /** Gets each message until the wait resolves, and is also asked once without any. @throws Stall */
   readonly goal: (event: WireEvent | undefined) => boolean;
   /** Ends the wait too. */
   readonly or?: Promise<unknown>;
@@ -90,14 +96,12 @@ export class Stage {
     let outcome: boolean | Error | undefined;
     let wake = (): void => {};
     let isOver = false;
-    // A schedule begins each fault from a timer, so a step must do so too.
-    const soon = (): void => void (isOver || clock.setTimer(1, () => wake()));
+    const soon = (): void => void (isOver || clock.setTimer(DECISION_US, () => wake()));
     const end = (result: boolean | Error): void => {
       outcome ??= result;
       soon();
     };
     const observe = (event?: WireEvent): void => {
-      if (outcome !== undefined) return;
       try {
         if (goal(event)) end(true);
         else if (event && openings && JSON.stringify(openings()) !== JSON.stringify(this.openings)) soon();
