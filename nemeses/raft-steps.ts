@@ -16,7 +16,10 @@ export default defineNemesis({
       .regex(OTHER_FAULTS, 'must be none, or some of kill, power, pause and remove-member, joined by +')
       .optional()
       .describe('the faults that it may use beside cuts, such as kill+pause; default: those that the script names'),
-    without: z.enum(['none', 'recent-names']).default('none').describe('recent-names: a power failure undoes no rename'),
+    without: z
+      .enum(['none', 'recent-names'])
+      .default('none')
+      .describe('recent-names: a power failure undoes no rename'),
   }),
   needs({ script, faults }) {
     const ofWays = script === BY_LOT ? [[]] : parseScripts(script).map(faultsOfScript);

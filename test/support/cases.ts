@@ -21,7 +21,11 @@ export function caseSteps(name: string): Steps {
   return stepsOfCase(found, ['kill', 'power', 'pause', 'remove-member']);
 }
 
-export function playSteps(cluster: Cluster, steps: Steps, environment: Parameters<typeof run>[1] = {}): Promise<RunRecord> {
+export function playSteps(
+  cluster: Cluster,
+  steps: Steps,
+  environment: Parameters<typeof run>[1] = {},
+): Promise<RunRecord> {
   const nemeses = steps.map(({ name, options }) => ({ name, options }));
   const load = { rate: 1, concurrency: 18, timeLimitMs: 1200, operationTimeoutMs: 2000 };
   const seed = Number(process.env.ASSAY_CASE_SEED ?? 1);

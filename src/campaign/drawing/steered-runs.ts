@@ -51,7 +51,11 @@ export async function steeredRun(
     tiny && (await possible.tolerable({ ...calm, systemOptions: { ...tiny, ...givenOptions.systemOptions } }));
   const without = givenOptions.without?.includes('recent-names') ? { without: 'recent-names' } : {};
   const episodes = scripts.map((steps) => ({
-    nemeses: nemesesOf(steps.map((step) => withNemesisOptions(step, without)), random, scale.measuredTempo),
+    nemeses: nemesesOf(
+      steps.map((step) => withNemesisOptions(step, without)),
+      random,
+      scale.measuredTempo,
+    ),
   }));
   const { run } = await withEpisodes(limited || calm, episodes, possible);
   // The results of the scripts are their evidence.

@@ -1,4 +1,3 @@
-import { isSteered } from '../../core/ports/steering.js';
 import { STALL_RESTART_NEMESIS } from '../../checkers/liveness/health.js';
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { runsDuringFaults, TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
@@ -7,6 +6,7 @@ import { beganUsOf, type InvokeEvent, type Operation, type RunEvent } from '../.
 import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import { isSteered } from '../../core/ports/steering.js';
 import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
 import type { Schedule, ScheduledCommand, ScheduledFault, ScheduledOperation } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';

@@ -16,6 +16,7 @@ import { replayFileCommand } from '../../run/record/replay-command.js';
 import { attemptToReproduce, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
 import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';
+import { shrinkSteps } from './shrink-steps.js';
 import type { ShrinkTimeBudget } from './shrink-time.js';
 import {
   type ShrinkEnvironment,
@@ -159,6 +160,7 @@ export async function shrinkOptions(
   if (
     found.options.schedule ||
     found.options.lean ||
+    found.record.cases ||
     found.scheduled.schedule.commands ||
     !isReplayable(found, environment)
   )
@@ -196,6 +198,8 @@ export async function shrinkSchedule(
     const stage = { ...COMMAND_SCHEDULE, ...budget, ...(isHasty && { isSmallEnough: hasShortStory }) };
     return await shrink([scheduled], failure, stage, environment);
   }
+  const ofSteps = await shrinkSteps(found, environment);
+  if (ofSteps) return ofSteps;
   const backend = await simulatorFor(scheduled, environment.catalogue);
   if (backend !== undefined) {
     const exact = { ...scheduled, backend };

@@ -66,6 +66,8 @@ export interface Script {
   readonly steps: readonly RaftStep[];
   /** The steps after "then", which would show the harm. A correct server may stop them at any point. */
   readonly harm: readonly RaftStep[];
+  /** Whether it begins with "try": a step that stalls is then skipped. */
+  readonly skipsStalls: boolean;
 }
 
 const MOST_ENTRIES = 1000;
@@ -124,13 +126,14 @@ function linesOf(text: string): string[] {
  * @throws AssayError `bad-option` for a line that is no step, and for a way without steps
  */
 export function parseScripts(text: string): Script[] {
-  const scripts = [{ steps: [] as RaftStep[], harm: [] as RaftStep[] }];
-  let part: keyof Script = 'steps';
-  for (const line of linesOf(text)) {
-    if (/^or$/i.test(line)) scripts.push({ steps: [], harm: [] });
-    if (/^(or|then)$/i.test(line)) part = /^or$/i.test(line) ? 'steps' : 'harm';
-    else scripts.at(-1)?.[part].push(parseStep(line));
-  }
+  const ways = linesOf(text).join('\n').split(/^or$/im);
+  const scripts = ways.map((way): Script => {
+    const lines = way.split('\n').filter((line) => line !== '');
+    const skipsStalls = /^try$/i.test(lines[0] ?? '');
+    const then = lines.findIndex((line) => /^then$/i.test(line));
+    const [steps, harm] = then < 0 ? [lines, []] : [lines.slice(0, then), lines.slice(then + 1)];
+    return { steps: steps.slice(Number(skipsStalls)).map(parseStep), harm: harm.map(parseStep), skipsStalls };
+  });
   if (scripts.every(({ steps }) => steps.length > 0)) return scripts;
   throw new AssayError(
     'bad-option',

@@ -13,6 +13,8 @@ export const caseResultSchema = z.object({
   /** The step that stalled, and why. */
   step: z.string().optional(),
   reason: z.string().optional(),
+  /** If it has failed: the steps of its attempt up to the violation. */
+  played: z.array(z.string()).optional(),
   /** How many leaders were elected in all its attempts. */
   elections: z.number().int().nonnegative(),
   /** Set if Assay has read no message of Raft, so that no script can be played. */

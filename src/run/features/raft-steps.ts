@@ -3,7 +3,7 @@ import { usFromMs } from '../../core/kernel/units.js';
 import { isSteered } from '../../core/ports/steering.js';
 import type { CaseResult } from '../../results/store/cases.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { findingsOf } from '../../results/verdict/findings.js';
+import { findingsOf, provenAtUs } from '../../results/verdict/findings.js';
 import type { Clients } from '../load/clients.js';
 import { type PlayedScript, ScriptPlayer } from '../steps/player.js';
 import type { Testbed } from '../testbed.js';
@@ -30,6 +30,7 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
     workload,
     signal,
     system: plan.system,
+    whyNoRivals: plan.system.peerMessages?.(plan.systemOptions)?.cannotShow?.VoteOnce,
     nodes: cluster.nodes,
     load: clients.load,
     maySkip: maySkipDraws(run),
@@ -41,13 +42,19 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
   return player;
 }
 
-/** The script that was begun last before the first violation has failed. Later ones met a damaged cluster, and do not count. */
-function casesOf(played: readonly PlayedScript[], checks: RunRecord['checks']): CaseResult[] {
-  const times = findingsOf(checks).map(({ anomaly }) => anomaly.toUs ?? anomaly.fromUs ?? Number.MAX_VALUE);
-  const violationUs = Math.min(...times);
-  const begun = played.filter(({ fromUs }) => fromUs <= violationUs);
-  return begun.flatMap(({ name, outcome, elections }, index): CaseResult[] => {
-    if (times.length > 0 && index === begun.length - 1) return [{ name, result: 'failed', elections }];
-    return outcome ? [{ name, ...outcome, elections }] : [];
-  });
+/** The script with the last step before the first violation has failed. Later ones met a damaged cluster, and do not count. */
+function casesOf(scripts: readonly PlayedScript[], checks: RunRecord['checks']): CaseResult[] {
+  const resultsOf = (some: readonly PlayedScript[]) =>
+    some.flatMap(({ name, outcome, elections }) => (outcome ? [{ name, ...outcome, elections }] : []));
+  const findings = findingsOf(checks);
+  if (findings.length === 0) return resultsOf(scripts);
+  const violationUs = Math.min(...findings.map(({ anomaly }) => provenAtUs(anomaly)));
+  const lastSteps = ({ attempts }: PlayedScript) =>
+    attempts.map((steps) => steps.filter(({ timeUs }) => timeUs <= violationUs)).findLast(({ length }) => length > 0);
+  const at = scripts.findLastIndex(lastSteps);
+  const failed = scripts[at];
+  if (!failed) return [];
+  const { name, elections } = failed;
+  const played = lastSteps(failed)?.map(({ text }) => text);
+  return [...resultsOf(scripts.slice(0, at)), { name, result: 'failed', played, elections }];
 }

@@ -95,7 +95,8 @@ async function reachTerm(
   const from = own.term;
   while (own.term < wanted()) {
     const before = campaigns(undefined);
-    if (actor.stage.view.hasPreVotes && before - (own.term - from) * 2 >= PRE_VOTES) throw new Stall(`pre-votes keep ${node} in its term`, 'surely');
+    if (actor.stage.view.hasPreVotes && before - (own.term - from) * 2 >= PRE_VOTES)
+      throw new Stall(`pre-votes keep ${node} in its term`, 'surely');
     if (before >= TIMEOUTS.most) throw new Stall(`${node} is too many terms behind`);
     await actor.stage.until({
       openings,
@@ -113,12 +114,15 @@ function verdicts({ stage }: Actor, candidate: NodeId, voters: readonly NodeId[]
   return ({ phase, from, to, kind, message: { term } }) => {
     const voter = stage.view.of(from);
     const hasOtherVote = voter.vote?.term === term && voter.vote.candidate !== candidate;
-    if (kind === 'RequestVote' && from === candidate) preVotes.clear();
+    if (kind === 'RequestVote' && from === candidate && stage.view.hasPreVotes) preVotes.clear();
     if (to !== candidate || !voters.includes(from)) return false;
     if (phase === 'sent' && kind === 'RequestVoteResponse' && !hasOtherVote) free.set(from, term);
     if (phase === 'sent') return false;
     if (kind === 'RequestVoteResponse' && free.get(from) === term) answered.set(from, term);
-    if (kind === 'PreVoteResponse' && voter.role !== 'leader') preVotes.set(from, (preVotes.get(from) ?? 0) + 1);
+    // Some voters refuse without taking the candidate's term, as all do with a pre-vote.
+    const keepsTerm = kind === 'RequestVoteResponse' && term === voter.term && term < stage.view.of(candidate).term;
+    if ((kind === 'PreVoteResponse' || keepsTerm) && voter.role !== 'leader')
+      preVotes.set(from, (preVotes.get(from) ?? 0) + 1);
     const { vote } = stage.view.of(candidate);
     const hasVerdict = (each: NodeId) => vote?.candidate === candidate && answered.get(each) === vote.term;
     return voters.every(hasVerdict) || voters.every((each) => (preVotes.get(each) ?? 0) >= PRE_VOTES);
@@ -211,11 +215,22 @@ export const ELECTION_STEPS = {
 
   async askInTerm(actor, [node, voter, rival]) {
     const { stage } = actor;
+    if (actor.whyNoRivals) throw new Stall(actor.whyNoRivals, 'surely');
     const [own, voters] = [stage.view.of(node), stage.view.of(voter)];
     const { term } = stage.view.of(rival);
     const passes = [{ belowTerm: term }, { ...REQUEST, term }, { ...VOTE, term }, PRE_VOTE_ANSWER];
-    // An earlier answer would tell the node the term, and it would campaign in the next one.
-    const back = () => (stage.view.hasPreVotes ? [{ from: voter, to: node, passes: [PRE_VOTE_ANSWER] }] : []);
+    // An earlier answer would tell the node the term, and it would campaign in the next one. The voter must get no pre-vote.
+    const back = () =>
+      stage.view.hasPreVotes
+        ? [
+            {
+              from: voter,
+              to: node,
+              passes: [PRE_VOTE_ANSWER, { belowTerm: own.term + 1, kind: 'AppendEntries' } as const],
+              isExact: true,
+            },
+          ]
+        : [];
     const campaigns = campaignCounter([node]);
     let isAsked = false;
     const goal = (event: WireEvent | undefined): boolean => {
@@ -231,7 +246,8 @@ export const ELECTION_STEPS = {
         isAsked = true;
       }
       const hasMovedOn = voters.term > term || own.term > term;
-      if (hasMovedOn && isAsked) throw new Stall(`${voter} ignores candidates while it counts on a leader`, 'likely');
+      if (isAsked && (hasMovedOn || (voters.role === 'candidate' && voters.vote?.candidate !== voter)))
+        throw new Stall(`${voter} ignores candidates while it counts on a leader`, 'likely');
       if (voters.term > term) throw new Stall(`${voter} has moved on to a later term`);
       if (isAsked && event?.from === voter && event.to === node && event.kind === 'RequestVoteResponse') return true;
       const tries = campaigns(event);

@@ -44,9 +44,14 @@ class Replication {
   }
 
   /** Sends updates to the leader. The result says whether all have succeeded. */
-  write(count: number): Promise<boolean> {
-    this.actor.expected.set(this.node, { term: this.term, index: this.target + 1 });
-    return this.actor.operations.write(this.node, count);
+  async write(count: number): Promise<boolean> {
+    const { expected, operations } = this.actor;
+    const entry = { term: this.term, index: this.target + 1 };
+    expected.set(this.node, entry);
+    const isWritten = await operations.write(this.node, count);
+    // It may have refused them, or have passed them on.
+    if (expected.get(this.node) === entry) expected.delete(this.node);
+    return isWritten;
   }
 
   async until(goal: (event?: WireEvent) => boolean, missed: string, openings = () => this.openings()): Promise<void> {
@@ -59,7 +64,7 @@ class Replication {
       return false;
     };
     const isBlocked = this.followers.some((follower) => stage.isHeld(this.node, follower));
-    await stage.until({ openings, goal: isDone, missed }).catch((error) => {
+    await stage.until({ openings, goal: isDone, missed, withinUs: stage.context.patienceUs / 3 }).catch((error) => {
       const isBehind = isBlocked && error instanceof Stall && stage.step.includes('commits');
       throw isBehind ? new Stall('no later message overtakes the held one', 'likely') : error;
     });
@@ -176,13 +181,17 @@ export const LOG_STEPS = {
   async commit(actor, [node, ...followers], { count }) {
     const replication = new Replication(actor, node, followers);
     const { stage } = actor;
-    await stage.steer(replication.openings());
-    for (let left = count; left > 0; left -= WAVE) {
+    for (let [left, refusals] = [count, 0]; left > 0; ) {
+      // A new leader may refuse updates until it has committed an entry of its term.
+      if (refusals > 0) await replication.until((event) => replication.isSending(event), `${node} sent nothing`);
+      await stage.steer(replication.openings());
       const written = replication.write(Math.min(left, WAVE));
       await replication.untilReplicated();
       await stage.watch({ goal: () => false, or: written, missed: 'no client was answered' });
-      if (!(await written)) throw new Stall(`${node} has not acknowledged an update`);
+      if (await written) left -= WAVE;
+      else if (++refusals >= MOST_UNFIT) throw new Stall(`${node} has not acknowledged an update`);
     }
+    await replication.untilReplicated();
     // The checks of messages know only the commits that a leader has announced. The followers do not hear of this one.
     const { leader } = replication;
     const goal = (event: WireEvent | undefined) =>

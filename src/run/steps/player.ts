@@ -1,5 +1,12 @@
 import type { NemesisScript } from '../../core/contracts/nemesis.js';
-import { BY_LOT, faultsOfScript, parseScripts, parseStep, type Script } from '../../core/contracts/raft-steps.js';
+import {
+  BY_LOT,
+  faultsOfScript,
+  parseScripts,
+  parseStep,
+  type RaftStep,
+  type Script,
+} from '../../core/contracts/raft-steps.js';
 import type { System } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -19,7 +26,7 @@ const RETRIES = 4;
 
 const POLL_US = usFromMs(20);
 
-interface PlayerContext extends StageContext, OperationsContext {
+interface PlayerContext extends StageContext, OperationsContext, Pick<Actor, 'whyNoRivals'> {
   readonly random: Random;
   readonly recoveryMs: number;
   readonly system: System;
@@ -28,7 +35,8 @@ interface PlayerContext extends StageContext, OperationsContext {
 /** A script that has begun. It has no outcome if the run has ended before it. */
 export interface PlayedScript {
   readonly name: string;
-  readonly fromUs: Micros;
+  /** For each attempt: its steps, with the times at which they began. */
+  readonly attempts: { readonly text: string; readonly timeUs: Micros }[][];
   elections: number;
   outcome?: Outcome;
 }
@@ -47,11 +55,11 @@ export class ScriptPlayer {
   /** @param kinds the faults that the script may use */
   async play({ text, name: given, damage = [] }: NemesisScript, kinds: readonly FaultKind[]): Promise<void> {
     const faults = { kinds, damage };
-    const { clock, load, signal } = this.context;
+    const { load, signal } = this.context;
     const scripts = text === BY_LOT ? undefined : parseScripts(text);
     const played: PlayedScript = {
       name: given ?? scripts?.[0]?.steps[0]?.text ?? BY_LOT,
-      fromUs: clock.nowUs(),
+      attempts: [],
       elections: 0,
     };
     const random = this.context.random.fork(String(this.played.push(played)));
@@ -103,10 +111,18 @@ export class ScriptPlayer {
         ? { result: 'ruled-out', reason: 'Assay has read no message of a Raft leader', noMessages: true }
         : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
     const processes = new Processes(stage, faults, context.system);
-    const actor = { stage, processes, operations, expected: new Map(), commonIndex: stage.view.of(leader).lastIndex };
-    const before = stage.view.elections;
+    const actor = {
+      stage,
+      processes,
+      operations,
+      expected: new Map(),
+      whyNoRivals: context.whyNoRivals,
+      commonIndex: stage.view.of(leader).lastIndex,
+    };
+    const [played, before] = [this.played.at(-1) as PlayedScript, stage.view.elections];
+    played.attempts.push([]);
     const outcome = await act(actor, [leader, ...random.shuffle(context.nodes.filter((node) => node !== leader))]);
-    (this.played.at(-1) as PlayedScript).elections += stage.view.elections - before;
+    played.elections += stage.view.elections - before;
     await stage.lift();
     await processes.restoreAll();
     const next = await this.untilInStep(context.patienceUs);
@@ -114,11 +130,11 @@ export class ScriptPlayer {
     return outcome;
   }
 
-  private async follow({ steps, harm }: Script, actor: Actor, cast: readonly NodeId[]): Promise<Outcome> {
+  private async follow({ steps, harm, skipsStalls }: Script, actor: Actor, cast: readonly NodeId[]): Promise<Outcome> {
     for (const step of [...steps, ...harm]) {
-      const stall = await stallOf(playStep(actor, step, cast));
-      if (stall && harm.includes(step)) break;
-      if (!stall) continue;
+      const stall = await this.stallIn(step, actor, cast);
+      if (!stall || skipsStalls) continue;
+      if (harm.includes(step)) break;
       const reason = stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`);
       return { result: stall.design ? 'ruled-out' : 'not-reached', step: step.text, reason, design: stall.design };
     }
@@ -129,7 +145,7 @@ export class ScriptPlayer {
     const { stage, processes } = actor;
     stage.isLossy = random.chance(0.15);
     for (const term of termsByLot(actor, cast, random)) {
-      for (const text of term) if (await stallOf(playStep(actor, parseStep(text), cast))) break;
+      for (const text of term) if (await this.stallIn(parseStep(text), actor, cast)) break;
       if (this.context.signal.aborted) break;
       if (cast.every((node) => processes.isFree(node)) || !(await stallOf(async () => processes.requireNoneOverdue())))
         continue;
@@ -137,6 +153,11 @@ export class ScriptPlayer {
       await processes.restoreAll();
     }
     return { result: 'passed' };
+  }
+
+  private stallIn(step: RaftStep, actor: Actor, cast: readonly NodeId[]): Promise<Stall | undefined> {
+    this.played.at(-1)?.attempts.at(-1)?.push({ text: step.text, timeUs: this.context.clock.nowUs() });
+    return stallOf(() => playStep(actor, step, cast));
   }
 
   /** Commits an entry at all nodes, and resolves with their leader. */
@@ -168,14 +189,14 @@ export class ScriptPlayer {
     };
     // The messages that have waited may still depose the leader.
     await sleep(context.clock, REACTION_US);
-    await stallOf(stage.watch({ goal: () => inStep() !== undefined, withinUs }));
+    await stallOf(() => stage.watch({ goal: () => inStep() !== undefined, withinUs }));
     return inStep();
   }
 }
 
-async function stallOf(work: Promise<unknown> | (() => Promise<unknown>)): Promise<Stall | undefined> {
+async function stallOf(work: () => Promise<unknown>): Promise<Stall | undefined> {
   try {
-    await (typeof work === 'function' ? work() : work);
+    await work();
     return undefined;
   } catch (error) {
     if (error instanceof Stall) return error;

@@ -49,7 +49,8 @@ export class Processes {
     const or = this.returning.get(node)?.healed;
     if (or) await stage.watch({ goal: () => false, or, missed: `${node} has not answered since its return` });
     const nodes = [node];
-    const fault: Fault = kind === 'power' ? { kind, nodes, damage: [...this.faults.damage, LOSE_ALL_UNSYNCED] } : { kind, nodes };
+    const fault: Fault =
+      kind === 'power' ? { kind, nodes, damage: [...this.faults.damage, LOSE_ALL_UNSYNCED] } : { kind, nodes };
     this.stopped.set(node, { kind, injected: stage.context.injector.inject(RAFT_STEPS, fault) });
     if (kind !== 'pause') stage.view.of(node).role = 'follower';
   }

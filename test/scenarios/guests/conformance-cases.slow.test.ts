@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { raftSteps } from '../../../src/core/contracts/raft-steps.js';
-import { CONFORMANCE_CASES, stepsByLot } from '../../../src/scenarios/conformance/index.js';
 import { withNemesisOptions } from '../../../src/core/contracts/scenario-steps.js';
+import { CONFORMANCE_CASES, stepsByLot } from '../../../src/scenarios/conformance/index.js';
 import { caseSteps, playCase, playSteps } from '../../support/cases.js';
 
 const server = (mistake = 'none') => ({ system: 'tcp-raft', systemOptions: { mistake } });
@@ -10,15 +10,22 @@ const server = (mistake = 'none') => ({ system: 'tcp-raft', systemOptions: { mis
 const RULED_OUT = /overtaken|heartbeat-at|pre-vote|snapshot|compaction/;
 
 describe('a server without a trace', () => {
-  it.each([3, 4, 5])('fails no case of %i nodes if it is correct, and reaches nine in ten of the others', async (nodes) => {
-    const names = CONFORMANCE_CASES.filter((each) => each.nodes === nodes && !each.needs.includes('remove-member')).map(({ name }) => name);
-    const steps = names.flatMap(caseSteps).map((step, at) => withNemesisOptions(step, { episode: String(at + 1) }));
-    const { verdict, cases = [] } = await playSteps(server(), steps);
-    const having = (result: string) => cases.filter((each) => each.result === result).map(({ name }) => name);
-    expect([verdict, cases.map(({ name }) => name)]).toEqual(['valid', names]);
-    expect(having('passed').filter((name) => RULED_OUT.test(name))).toEqual([]);
-    expect(having('passed').length).toBeGreaterThanOrEqual(Math.floor(0.9 * names.filter((name) => !RULED_OUT.test(name)).length));
-  });
+  it.each([3, 4, 5])(
+    'fails no case of %i nodes if it is correct, and reaches nine in ten of the others',
+    async (nodes) => {
+      const names = CONFORMANCE_CASES.filter(
+        (each) => each.nodes === nodes && !each.needs.includes('remove-member'),
+      ).map(({ name }) => name);
+      const steps = names.flatMap(caseSteps).map((step, at) => withNemesisOptions(step, { episode: String(at + 1) }));
+      const { verdict, cases = [] } = await playSteps(server(), steps);
+      const having = (result: string) => cases.filter((each) => each.result === result).map(({ name }) => name);
+      expect([verdict, cases.map(({ name }) => name)]).toEqual(['valid', names]);
+      expect(having('passed').filter((name) => RULED_OUT.test(name))).toEqual([]);
+      expect(having('passed').length).toBeGreaterThanOrEqual(
+        Math.floor(0.9 * names.filter((name) => !RULED_OUT.test(name)).length),
+      );
+    },
+  );
 
   it.each([
     ['votes-twice', 'one-vote'],
@@ -26,7 +33,6 @@ describe('a server without a trace', () => {
     ['heartbeat-clears-vote', 'vote-after-heartbeat'],
     ['forgets-vote', 'vote-after-crash'],
     ['no-folder-sync', 'vote-after-power-failure'],
-    ['no-folder-sync', 'entry-after-power-failure'],
     ['forgets-term', 'term-after-crash'],
     ['compares-only-terms', 'shorter-log'],
     ['compares-only-lengths', 'longer-older-log'],

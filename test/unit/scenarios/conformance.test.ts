@@ -28,7 +28,8 @@ it('each defect of the specification has a case, or a reason why it has none', (
 it('each type of message arrives late at a node in each role', () => {
   const late = CONFORMANCE_CASES.filter(({ name }) => /^late-.*-at-/.test(name));
   expect(late).toHaveLength(4 * 3);
-  for (const { name, script } of late) expect(script).toContain(`release to a ${name.split('-').at(-1)} of a later term`);
+  for (const { name, script } of late)
+    expect(script).toContain(`release to a ${name.split('-').at(-1)} of a later term`);
 });
 
 it('the cases have distinct names, and three, four and five nodes', () => {

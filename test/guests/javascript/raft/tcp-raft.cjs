@@ -145,7 +145,8 @@ const HANDLERS = {
   AppendEntriesResponse(from, { term: given, success, matchIndex }) {
     if (role !== 'leader' || (given !== term && !makes('counts-old-acknowledgements'))) return;
     if (!success) {
-      next[from] = Math.max(match[from] + 1, next[from] - 1);
+      if (next[from] <= match[from] + 1) return;
+      next[from]--;
       return void replicate(from);
     }
     match[from] = Math.max(match[from], makes('acknowledges-whole-log') ? last() : matchIndex);

@@ -1,12 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { faultsOfScript, parseScripts, parseStep, raftSteps, SENTENCES } from '../../../../src/core/contracts/raft-steps.js';
+import {
+  faultsOfScript,
+  parseScripts,
+  parseStep,
+  raftSteps,
+  SENTENCES,
+} from '../../../../src/core/contracts/raft-steps.js';
 
 const verbsOf = (text: string) =>
-  parseScripts(text).map(({ steps, harm }) => [steps, harm].map((part) => part.map(({ verb, roles }) => [verb, ...roles])));
+  parseScripts(text).map(({ steps, harm }) =>
+    [steps, harm].map((part) => part.map(({ verb, roles }) => [verb, ...roles])),
+  );
 
 it('a script as people type it has the steps of a clean one', () => {
-  const typed = '\uFEFF\r\n  s2 is  elected by S3, S4, and S5.  # a comment; with a semicolon\r\n\tThen:\r\nRead at S2 ;;';
+  const typed =
+    '\uFEFF\r\n  s2 is  elected by S3, S4, and S5.  # a comment; with a semicolon\r\n\tThen:\r\nRead at S2 ;;';
   expect(verbsOf(typed)).toEqual([[[['elect', 1, 2, 3, 4]], [['read', 1]]]]);
 });
 

@@ -16,7 +16,9 @@ export default defineSystem({
       request: ({ f, key, value }) => ({ path: `/${f}/${key}/${value}` }),
       outcome: (status, body, { f }) => {
         if (status === 421) return 'elsewhere';
-        return status === 200 ? outcomes.ok(f === 'read' ? JSON.parse(String(body)) : undefined) : outcomes.unknown('replaced');
+        return status === 200
+          ? outcomes.ok(f === 'read' ? JSON.parse(String(body)) : undefined)
+          : outcomes.unknown('replaced');
       },
     }),
   async status(requests, node) {
