@@ -28,6 +28,13 @@ export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
   const { plan, cutOff, recorder } = run;
   const { endsAtViolation, episodes } = cutOff.limits;
   const awaitsSilence = endsAtViolation === 'if-silent';
+  // Steps go on during a change of members. The history has that fault only once it is made, and a schedule needs it.
+  const unrecorded = new Set<number>();
+  if (run.raftWire)
+    run.hooks.add({
+      onFaultBegun: (id, { kind }) => kind === 'remove-member' && unrecorded.add(id),
+      onFault: ({ id }) => unrecorded.delete(id),
+    });
   const watch =
     endsAtViolation &&
     new ViolationWatch({
@@ -35,8 +42,7 @@ export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
       checkers: [...run.checkers, sdk.checker],
       awaitsSilence,
       memberChanges: () => run.members.changes,
-      // Steps go on during a change of members. The history has that fault only once it is made, and a schedule needs it.
-      onViolation: () => (run.raftWire && run.progress.testbed?.injector.isChangingMembers) || endAtViolation(run),
+      onViolation: () => unrecorded.size > 0 || endAtViolation(run),
     });
   const onSilence = (isHealed: boolean): void => {
     const hasCrashed = run.crashes.hasViolation?.() || sdk.checker.hasPanic();

@@ -17,13 +17,13 @@ export default defineSystem({
       outcome: (status, body, { f }) => {
         if (status === 421) return 'elsewhere';
         return status === 200
-          ? outcomes.ok(f === 'read' ? JSON.parse(String(body)) : undefined)
+          ? outcomes.ok(f === 'read' ? JSON.parse(`${body}`) : undefined)
           : outcomes.unknown('replaced');
       },
     }),
   async status(requests, node) {
     const reply = await requests.request(node, { method: 'GET', path: '/status', timeoutMs: 200 });
-    return reply.kind === 'answered' ? { up: true, ...JSON.parse(reply.body) } : { up: false };
+    return reply.kind === 'answered' ? { up: true, ...JSON.parse(`${reply.body}`) } : { up: false };
   },
   observation: { peerMessages: { decoder: 'json-lines' } },
 });
