@@ -57,7 +57,7 @@ export async function performCases(
     // After an error, such as a cluster that does not start, another run would end alike.
     if (isSingle || session.signal.aborted || record.error) break;
   }
-  if (suite.state.noMessages) codes.push(EXIT.unknown);
+  if (suite.state.noMessages || (session.signal.aborted && suite.open().length > 0)) codes.push(EXIT.unknown);
   session.exitCode = WORST_FIRST.find((code) => codes.includes(code)) ?? EXIT.valid;
   session.print(['', ...caseLines(suite.state, { hasRules: isSingle })].join('\n'));
   if (!isSingle || suite.state.noMessages) session.print(`\n${describeSuite(suite.state)}`);

@@ -20,8 +20,19 @@ import { huntedBy, memoryFor } from './recall.js';
 /** Begins the name under which the crashes at a file operation count as tried. */
 export const FILE_OPERATION_TRIED = 'crash at ';
 
-/** The same for a case of the conformance suite. It counts as played once it has passed. */
+/** The same for a case of the conformance suite. */
 export const CASE_TRIED = 'case ';
+
+const PASSED_ON = ' passed on ';
+
+/**
+ * The name under which a case counts as played once it has passed. A pass earns ticks, so it counts only for the same
+ * options and the same compose file, which the memory's `build` does not tell apart.
+ */
+export function passedCaseName(name: string, { hunt, search }: Pick<CampaignRecord, 'hunt' | 'search'>): string {
+  const tested = hash53(JSON.stringify([hunt?.programHash, search?.systemOptions]));
+  return `${CASE_TRIED}${name}${PASSED_ON}${tested.toString(36)}`;
+}
 
 /** The room of each part of the memory. Together they stay under 2 MB. What is oldest makes way. */
 const MOST_BYTES = { points: 800_000, episodes: 500_000, tried: 400_000, played: 100_000, situations: 50_000 } as const;
@@ -45,6 +56,10 @@ export function memoryAfter(stored: HuntMemory | undefined, record: CampaignReco
   const tried = { ...before.tried };
   for (const [name, times] of Object.entries(tonight))
     if (times > 0) tried[name] = [Number((triesOf(before, name) + times).toPrecision(3)), before.build];
+  // The passes of earlier builds would crowd out the scenarios.
+  const stillPlayed = Object.entries(before.played).filter(
+    ([name, build]) => build === before.build || !name.includes(PASSED_ON),
+  );
   const points = seenAfter(before.points, pointsIn(record), before.nights, MOST_BYTES.points);
   return {
     ...before,
@@ -55,7 +70,7 @@ export function memoryAfter(stored: HuntMemory | undefined, record: CampaignReco
     sources: sourcesAfter(before.sources, record),
     tried: newest(tried, ([, build], name) => build + (tonight[name] ? 0.5 : 0), MOST_BYTES.tried),
     played: newest(
-      { ...before.played, ...Object.fromEntries(played.map((name) => [name, before.build])) },
+      Object.fromEntries([...stillPlayed, ...played.map((name) => [name, before.build] as const)]),
       (build) => build,
       MOST_BYTES.played,
     ),
@@ -84,7 +99,7 @@ function triesIn(record: CampaignRecord, log: NightLog): { tried: Record<string,
       Object.fromEntries(files.map(([name, crashes]) => [FILE_OPERATION_TRIED + name, crashes])),
     ]),
     played: [
-      ...cases.flatMap(({ name, result }) => (result === 'passed' ? CASE_TRIED + name : [])),
+      ...cases.flatMap(({ name, result }) => (result === 'passed' ? passedCaseName(name, record) : [])),
       ...standard.flatMap(({ name, outcome }) => (outcome === 'ran' ? name : [])),
       ...log.scenarios.flatMap(({ names }) => names).filter((name) => (tried[name] ?? 0) > (inconclusive[name] ?? 0)),
     ],

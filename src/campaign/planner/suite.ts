@@ -5,9 +5,8 @@ import type { FaultKind } from '../../core/ports/faults.js';
 import { canSteer, NO_STEERING_REASON } from '../../core/ports/steering.js';
 import { OF_CLIENTS, OF_RAFT, OF_RAFT_MESSAGES } from '../../results/properties/catalogue.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { CaseRow, SuiteState } from '../../results/store/suite.js';
+import { type CaseRow, NO_MESSAGES, type SuiteState, wasSteered } from '../../results/store/suite.js';
 import { backendNameOf } from '../../results/words/describe-result.js';
-import { NO_MESSAGES } from '../../results/words/describe-suite.js';
 import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
 import { CONFORMANCE_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
@@ -127,8 +126,7 @@ export class Suite {
     if (batch.length === 0)
       state.electionsByLot = results.reduce((sum, { elections }) => sum + elections, state.electionsByLot ?? 0);
     // Nodes that other runs have steered were only silent this time.
-    const wasSteered = state.electionsByLot || state.cases.some(({ result }) => result === 'passed');
-    if (results.length === 0 && all.length > 0 && !wasSteered) this.ruleOutAll();
+    if (results.length === 0 && all.length > 0 && !wasSteered(state)) this.ruleOutAll();
     if (state.noMessages || isInterrupted(run)) return;
     const isJudged = verdict !== 'unknown' || HARMLESS_DOUBTS.includes(doubt?.reason);
     const why =

@@ -2,6 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
+import { differsAtAll } from '../../core/kernel/program-hash.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
 import { propertyCountsOf, sumOfProperties } from '../../results/properties/count.js';
 import { joinTallies } from '../../results/store/assertion-tally.js';
@@ -107,19 +108,22 @@ export async function mergeShards(
   const startMs = Math.min(...parts.map(({ startedAt }) => Date.parse(startedAt)));
   const endMs = Math.max(...parts.map(({ startedAt, wallMs }) => Date.parse(startedAt) + wallMs));
   const bugs = await mergeBugStates(parts, bugFolder);
+  const joined = rules.merge?.(parts, missing.length === 0);
+  // The shards of a hunt may have tested different builds. A case counts only for the build that the record names.
+  const ofBuild = parts.filter(({ hunt }) => !differsAtAll(hunt?.programHash, joined?.hunt?.programHash));
   const whole = {
     ...first.campaign,
     ...joinedRuns(parts),
     ...(first.campaign.known && { known: mergeKnownFailures(parts) }),
     ...(bugs && { bugs }),
     ...(build && { build }),
-    ...rules.merge?.(parts, missing.length === 0),
+    ...joined,
     caveats: sumOfCaveats(parts.map(caveatsOf)),
     ...(parts.some(({ properties }) => properties) && { properties: sumOfProperties(parts.map(propertyCountsOf)) }),
     fileOperations: sumOfFileOperations(parts.map(({ fileOperations }) => fileOperations)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     ...(parts.some(({ sources }) => sources) && { sources: sumOfSources(parts.map(({ sources }) => sources)) }),
-    conformance: joinSuites(parts.map(({ conformance }) => conformance)),
+    conformance: joinSuites(ofBuild.map(({ conformance }) => conformance)),
     assertions: joinTallies(parts.map(({ assertions }) => assertions)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),
     signs: parts.reduce<CampaignRecord['signs']>((sum, { signs }) => (signs ? addSigns(sum, signs) : sum), undefined),

@@ -3,7 +3,7 @@
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
-import type { SuiteState } from '../store/suite.js';
+import { NO_MESSAGES, type SuiteState } from '../store/suite.js';
 import { OF_CLUSTER } from './catalogue.js';
 
 type Judged = Pick<CampaignRecord, 'conformance' | 'properties'>;
@@ -27,14 +27,17 @@ export function suiteOf(campaign: Judged): SuiteState | undefined {
   return campaign.conformance?.isPresumed && !isCheckedAsRaft(campaign) ? undefined : campaign.conformance;
 }
 
-/** Why the property has not earned its tick: "2 of its 7 cases not reached". Undefined if it has all its cases. */
+/** Why the property has not earned its tick: "of its 7 cases, 2 not reached". Undefined if it has all its cases. */
 export function casesLackingFor(property: string, campaign: Judged): string | undefined {
-  const { cases = [], obstacle } = campaign.conformance ?? {};
-  const own = cases.filter(({ properties, result }) => properties.includes(property) && result !== 'ruled-out');
+  const { cases = [], obstacle, noMessages } = campaign.conformance ?? {};
+  const all = cases.filter(({ properties }) => properties.includes(property));
+  if (all.length === 0 || !isCheckedAsRaft(campaign)) return undefined;
+  const own = all.filter(({ result }) => result !== 'ruled-out');
+  if (own.length === 0) return noMessages ? NO_MESSAGES : 'all its cases are ruled out';
   const parts = Object.entries(WITHOUT_TICK).flatMap(([wanted, words]) => {
     const times = own.filter(({ result }) => result === wanted).length;
     return times > 0 ? `${times} ${words}` : [];
   });
-  if (parts.length === 0 || !isCheckedAsRaft(campaign)) return undefined;
+  if (parts.length === 0) return undefined;
   return obstacle ?? `of its ${count(own.length, 'case')}, ${enumerated(parts)}`;
 }

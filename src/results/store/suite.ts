@@ -3,6 +3,8 @@ import { z } from 'zod';
 /** If shards differ on a case, the earlier result counts. */
 export const CASE_OUTCOMES = ['failed', 'passed', 'ruled-out', 'not-reached', 'unplayed'] as const;
 
+export const NO_MESSAGES = "Assay cannot read the nodes' messages as Raft's";
+
 const caseRowSchema = z.object({
   name: z.string(),
   rule: z.string().describe('The rule that the case puts to the test.'),
@@ -27,9 +29,16 @@ export const suiteSchema = z.object({
 export type SuiteState = z.infer<typeof suiteSchema>;
 export type CaseRow = z.infer<typeof caseRowSchema>;
 
+/** Whether some run has read the nodes' messages, and led them through steps. */
+export function wasSteered({ cases, electionsByLot }: SuiteState): boolean {
+  return Boolean(electionsByLot) || cases.some(({ result }) => result === 'passed' || result === 'failed');
+}
+
 /** What the shards have played together. Undefined if they have no suite. */
 export function joinSuites(shards: readonly (SuiteState | undefined)[]): SuiteState | undefined {
-  const all = shards.filter((each) => each !== undefined);
+  const given = shards.filter((each) => each !== undefined);
+  // A shard whose nodes were silent has ruled out all cases. If another has steered them, that was wrong.
+  const all = given.some(wasSteered) ? given.filter(({ noMessages }) => !noMessages) : given;
   const [first] = all;
   if (!first) return undefined;
   const rankOf = ({ result }: CaseRow): number => CASE_OUTCOMES.indexOf(result);

@@ -1,9 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
-import type { CaseRow, SuiteState } from '../store/suite.js';
+import { type CaseRow, NO_MESSAGES, type SuiteState } from '../store/suite.js';
 
 export const SUITE_HEADING = 'Conformance suite';
-
-export const NO_MESSAGES = "Assay cannot read the nodes' messages as Raft's";
 
 export const CASE_WORDS: Readonly<Record<CaseRow['result'], string>> = {
   passed: 'passed',
@@ -31,14 +29,17 @@ export function describeCases({ cases, obstacle, noMessages, electionsByLot }: S
 }
 
 /** What there is to say beside the result: the step at which the case ended, and why. Empty if nothing. */
-export function describeCaseEnd({ step, reason, isEarlier }: CaseRow): string {
+export function describeCaseEnd({ result, step, reason, isEarlier }: CaseRow): string {
+  if (result === 'failed') return reason ? `violation: ${reason}` : '';
   return [isEarlier && 'on an earlier night', step && `at "${step}"`, reason].filter(Boolean).join(': ');
 }
+
+const LISTED_FIRST: readonly CaseRow['result'][] = ['failed', 'not-reached', 'unplayed', 'ruled-out', 'passed'];
 
 /** The rows of a table. It has none if no case could be played, because one sentence says that. */
 export function listedCases(suite: SuiteState | undefined): CaseRow[] {
   if (!suite || suite.obstacle || suite.noMessages) return [];
-  return suite.cases.toSorted((left, right) => Number(right.result === 'failed') - Number(left.result === 'failed'));
+  return suite.cases.toSorted((left, right) => LISTED_FIRST.indexOf(left.result) - LISTED_FIRST.indexOf(right.result));
 }
 
 /** The table as text. A further line has the reason, and with `hasRules` the rule. */

@@ -18,6 +18,7 @@ import { countProperties } from '../../../src/results/properties/count.js';
 import { propertiesOfCampaign } from '../../../src/results/properties/table.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { countEpisodes, type RunOptions } from '../../../src/results/store/run-record.js';
+import { joinSuites } from '../../../src/results/store/suite.js';
 import { describeSuite } from '../../../src/results/words/describe-suite.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
@@ -92,6 +93,11 @@ const unread: Change = (names) => ({
   cases: names.map((name) => ({ name, result: 'ruled-out', noMessages: true, elections: 0 })),
 });
 
+function serversOf(build: string): typeof SERVERS {
+  const sim = { ...(SERVERS.backends.get('sim') as never as object), programHash: async () => build };
+  return { ...SERVERS, backends: new Map([['sim', sim as never]]) };
+}
+
 async function suiteFor(given: Partial<GivenOptions>): Promise<Suite> {
   return (await Suite.of(new RunDrawer({ ...RAFT, ...given }, REFERENCES))) as Suite;
 }
@@ -142,6 +148,15 @@ describe('a run of cases', () => {
     expect(casesNamed('conformance', REFERENCES)).toEqual(CONFORMANCE_CASES);
     const own = defineScenario({ name: FIRST.name, steps: [kill()] });
     expect(casesNamed(FIRST.name, { ...REFERENCES, scenarios: new Map([[own.name, own]]) })).toEqual([]);
+  });
+
+  it('rules nothing out for silent nodes, if another run or shard has steered them', async () => {
+    const [steered, silent] = [await suiteFor({}), await suiteFor({})];
+    steered.learn([FIRST], { verdict: 'invalid', cases: [{ name: FIRST.name, result: 'failed', elections: 1 }] });
+    for (const suite of [steered, silent]) suite.learn([], { verdict: 'valid', ...unread([LOT], {} as RunRequest) });
+    expect(silent.state.noMessages).toBe(true);
+    for (const state of [steered.state, joinSuites([silent.state, steered.state])])
+      expect(describeSuite(state)).toMatch(new RegExp(`1 failed, ${NAMES.length - 1} still to play`));
   });
 
   it('passes no case if a check of safety was undecided', async () => {
@@ -216,6 +231,35 @@ describe("a server's hunt", () => {
     expect(made[2]?.nemeses.some(({ options }) => options.at === 'own-code')).toBe(true);
   });
 
+  it.each([
+    ['the size of the cluster', { nodes: 7 }, undefined],
+    ['unread messages', {}, unread],
+  ])('earns no tick if all cases are ruled out by %s', async (_, options, change) => {
+    const { record } = await hunted({ ...ETCD, ...options }, { runs: 4 }, change);
+    expect(namesWith(record, 'ruled-out')).toEqual(NAMES);
+    expect(partly(record).toSorted()).toEqual(CHECKED.map(({ name }) => name).toSorted());
+  });
+
+  it('plays a case once more in any of nine shards', async () => {
+    const played: string[] = [];
+    for (let index = 1; index <= 9; index++)
+      played.push(...(await hunted(ETCD, { runs: 90, shard: { index, of: 9 } }, stalling)).played);
+    expect(played.filter((name) => name === FIRST.name)).toHaveLength(2);
+  });
+
+  it('counts no case that a shard has passed on another build', async () => {
+    const shardOf = (index: number) =>
+      hunted(ETCD, { runs: 16, shard: { index, of: 2 }, catalogue: serversOf(`build ${index}`) });
+    const shards = [await shardOf(1), await shardOf(2)];
+    const { record } = await mergeShards(
+      shards.map(({ folder }) => folder),
+      (await smallEnvironment()).store,
+    );
+    const named = shards.find((shard) => shard.record.hunt?.programHash === record.hunt?.programHash);
+    expect(namesWith(record, 'passed').toSorted()).toEqual(named?.played.toSorted());
+    expect(namesWith(record, 'unplayed')).not.toEqual([]);
+  });
+
   it('follows no departure from Raft, but still an unusual error', () => {
     const { target } = new RunDrawer(ETCD, SERVERS);
     const warned = [{ kind: 'Vote', isDeparture: true }, { kind: 'error' }] as RunWithWarning[];
@@ -266,8 +310,7 @@ describe('nights', () => {
     const path = join((await smallEnvironment()).store.path, 'bugs');
     mkdirSync(path);
     const night = async (seed: number, runs: number, build: string) => {
-      const sim = { ...(SERVERS.backends.get('sim') as never as object), programHash: async () => build };
-      const catalogue = { ...SERVERS, backends: new Map([['sim', sim as never]]) };
+      const catalogue = serversOf(build);
       return hunted({ ...ETCD, seed }, { runs, catalogue, bugs: await openBugFolder(path, { name: ETCD.system }) });
     };
     const first = await night(1, 3, 'one');
@@ -276,6 +319,16 @@ describe('nights', () => {
     expect(describeSuite(second.record.conformance)).toContain(`(${first.played.length} on earlier nights)`);
     const third = await night(3, 16, 'two');
     expect(third.played.toSorted()).toEqual([...first.played, ...second.played].toSorted());
+  });
+
+  it('play the suite again with other options of the system', async () => {
+    const path = join((await smallEnvironment()).store.path, 'bugs');
+    mkdirSync(path);
+    const night = async (seed: number, systemOptions: SearchOptions['systemOptions']) =>
+      hunted({ ...RAFT, seed, systemOptions }, { runs: 32, bugs: await openBugFolder(path, { name: RAFT.system }) });
+    expect((await night(1, {})).played).toHaveLength(NAMES.length);
+    expect((await night(2, {})).played).toEqual([]);
+    expect((await night(3, { preVote: false })).played).toHaveLength(NAMES.length);
   });
 });
 

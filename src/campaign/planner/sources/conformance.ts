@@ -1,6 +1,6 @@
 import type { EpisodeSources } from '../../../results/store/sources.js';
 import type { ConformanceCase } from '../../../scenarios/conformance/index.js';
-import { CASE_TRIED } from '../../bugs/remember-night.js';
+import { CASE_TRIED, passedCaseName } from '../../bugs/remember-night.js';
 import { CONFORMANCE, LOT_SOURCE } from '../../drawing/scenario-table.js';
 import { isOfShard } from '../../loop/campaign.js';
 import { planOf } from '../episodes/mixed-run.js';
@@ -39,13 +39,12 @@ export class SteeredRuns implements Source {
     private readonly search: Omit<Search, 'steeredTurns'>,
     private readonly suite: Suite,
   ) {
-    const { remembered, state, record } = search;
-    const hasPassed = ({ name }: ConformanceCase) => remembered.hasPlayedOnThisBuild(CASE_TRIED + name);
+    const { remembered, record } = search;
+    const hasPassed = ({ name }: ConformanceCase) => remembered.hasPlayedOnThisBuild(passedCaseName(name, record));
     const triesOf = ({ name }: ConformanceCase) => Math.round(remembered.tried(CASE_TRIED + name));
     const due = suite.all().filter((each) => !hasPassed(each));
     this.batches = suite.batchesOf(due.sort((left, right) => triesOf(left) - triesOf(right)));
-    // The memory is of the build with which the hunt began.
-    for (const { name } of state.changedAfter === undefined ? suite.all().filter(hasPassed) : [])
+    for (const { name } of suite.all().filter(hasPassed))
       Object.assign(suite.rowOf(name), { result: 'passed', isEarlier: true });
     this.lotTurn = (record.shard?.index ?? 1) - 1;
     const lot = suite.hasLot ? [LOT_OF_SERVERS.episodes] : [];
@@ -104,7 +103,9 @@ export class SteeredRuns implements Source {
       isOfShard((turn - 1) % overlap.shares, record.shard);
     const own = suite.open().filter((each) => isOwn(turnOf(each)));
     const fresh = own.filter(({ name }) => !lastRuns.has(name) && !suite.rowOf(name).tries);
-    if (fresh.length > 0 || number % AGAIN_EVERY > 0) return fresh.sort((left, right) => turnOf(left) - turnOf(right));
+    // If the shares are a multiple of `AGAIN_EVERY`, all numbers of a shard leave the same remainder.
+    const tick = overlap.shares % AGAIN_EVERY === 0 ? Math.ceil(number / overlap.shares) : number;
+    if (fresh.length > 0 || tick % AGAIN_EVERY > 0) return fresh.sort((left, right) => turnOf(left) - turnOf(right));
     return own.filter(({ name }) => {
       const last = lastRuns.get(name);
       return !last || (episodes ? last <= episodes.lastTeacherOf(number) : teaches(overlap, last, number));
