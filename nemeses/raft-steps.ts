@@ -32,6 +32,10 @@ export default defineNemesis({
   },
   essential: 'cut',
   disturbsLeader: false,
-  script: ({ script, name, without }) => ({ text: script, name, damage: without === 'none' ? ['recent-names'] : [] }),
+  raftScript: ({ script, name, without }) => ({
+    text: script,
+    name,
+    damage: without === 'none' ? ['recent-names'] : [],
+  }),
   next: () => undefined,
 });

@@ -113,7 +113,7 @@ export class RunContext {
     this.faulty = new FaultyNodes(plan);
     this.members = new MemberChangeTracker(options.nodes, system);
     this.roles = options.schedule?.firstLeader === undefined ? undefined : new NodeMapping();
-    const hasSteps = plan.nemeses.some(({ nemesis }) => nemesis.script) || scheduledFaults(options).some(isSteered);
+    const hasSteps = plan.nemeses.some(({ nemesis }) => nemesis.raftScript) || scheduledFaults(options).some(isSteered);
     this.raftWire = hasSteps ? new GroupWire() : undefined;
     this.random = new Random(options.seed);
     const { workload, checkers, crashes, liveness, commands } = createWorkloadAndCheckers(

@@ -150,7 +150,7 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    * Steps in Raft's words. The runner plays them once, and never calls `next`. Campaigns do not draw such a nemesis by
    * themselves. Absent: the nemesis has rounds.
    */
-  script?(options: z.output<Schema>): NemesisScript;
+  raftScript?(options: z.output<Schema>): NemesisScript;
   /**
    * The next round. Return undefined if no fault makes sense at the moment, for example because all nodes are down: the
    * runner asks again later.

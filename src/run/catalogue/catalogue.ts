@@ -332,5 +332,5 @@ export function usualNemeses({ nemeses }: Catalogue): Nemesis[] {
   const isOptional = (nemesis: Nemesis): boolean =>
     originOf(nemesis) === 'assay' &&
     nemesis.needs(nemesis.options.parse({})).every((kind) => hasTrait(kind, 'optional'));
-  return [...nemeses.values()].filter((nemesis) => !nemesis.script && !isOptional(nemesis));
+  return [...nemeses.values()].filter((nemesis) => !nemesis.raftScript && !isOptional(nemesis));
 }

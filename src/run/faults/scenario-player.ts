@@ -130,7 +130,7 @@ export class ScenarioPlayer {
       // An episode begins with a cluster that serves.
       const isServing = number === 0 && episode !== undefined;
       // A script waits for that by itself, with operations of its own.
-      const isScript = scenario[0]?.nemesis.script !== undefined;
+      const isScript = scenario[0]?.nemesis.raftScript !== undefined;
       if (!isServing && !isScript && !(await this.untilServed())) {
         if (!signal.aborted) note('the cluster serves no update, so the remaining scripted scenarios are left out');
         return;
@@ -175,7 +175,7 @@ export class ScenarioPlayer {
         }
         if (step.victim) victim = victims[step.victim - 1] ?? victim;
         this.progress.begun++;
-        const script = step.nemesis.script?.(step.options);
+        const script = step.nemesis.raftScript?.(step.options);
         if (script) {
           await this.context.scripts?.play(script, step.kinds);
           continue;

@@ -1,4 +1,7 @@
+import { EVIDENCE_CHECK } from '../../checkers/evidence/evidence.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
 import { onlyReads } from '../../core/history/only-reads.js';
+import { count } from '../../core/kernel/count.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { isSteered } from '../../core/ports/steering.js';
 import type { CaseResult } from '../../results/store/cases.js';
@@ -39,7 +42,21 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
     patienceUs: usFromMs(PATIENCE * clients.electionsMs),
   });
   hooks.add({ prolongsLoad: () => true, recordFields: ({ checks }) => ({ cases: casesOf(player.played, checks) }) });
+  hooks.add({ explain: (checks) => checks.map((check) => withOutcomes(check, player.played)) });
   return player;
+}
+
+/** Tells the user which scripts have not reached their situations, and how many leaders all have elected. */
+function withOutcomes(check: CheckResult, scripts: readonly PlayedScript[]): CheckResult {
+  if (check.checker !== EVIDENCE_CHECK) return check;
+  const elections = scripts.reduce((sum, each) => sum + each.elections, 0);
+  const stalls = scripts.flatMap(({ name, outcome: { step, reason } = {} }) =>
+    reason ? [`The script "${name}" ${step ? `stalled at "${step}"` : 'was not played'}: ${reason}.`] : [],
+  );
+  return {
+    ...check,
+    summary: [check.summary, `The steps elected ${count(elections, 'leader')}.`, ...stalls].join(' '),
+  };
 }
 
 /** The script with the last step before the first violation has failed. Later ones met a damaged cluster, and do not count. */

@@ -93,7 +93,7 @@ export function createWorkloadAndCheckers(
       // Require only one successful operation from a schedule. It may have very few, and its run only has to show
       // whether it leads to a violation.
       // Nor more from scripts, whose results say what they have reached.
-      ...(options.schedule || plan.nemeses.some(({ nemesis }) => nemesis.script)
+      ...(options.schedule || plan.nemeses.some(({ nemesis }) => nemesis.raftScript)
         ? { minOk: 1 }
         : { ratePerSecond: demandedRate(plan) }),
     }),
@@ -121,7 +121,8 @@ export function quorumForCounts({ system, systemOptions, options }: RunPlan): nu
  */
 function dueNemeses({ nemeses, options }: RunPlan): RunPlan['nemeses'] {
   return nemeses.filter(
-    ({ nemesis, until, cue }) => !nemesis.script && until !== 'evidence' && !(cue === 'hold' && options.holdsThreads),
+    ({ nemesis, until, cue }) =>
+      !nemesis.raftScript && until !== 'evidence' && !(cue === 'hold' && options.holdsThreads),
   );
 }
 

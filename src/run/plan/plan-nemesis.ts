@@ -1,6 +1,7 @@
 import type { Nemesis, NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
+import { BY_LOT, nodesOfScripts, parseScripts } from '../../core/contracts/raft-steps.js';
 import type { Abilities } from '../../core/contracts/system.js';
 import { gracefulStopOf } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
@@ -139,6 +140,7 @@ export function planNemesis(
   const upgrade = planUpgrade(nemesis, options, place);
   requireStep(nemesis, options, timing);
   if (!isImpossible) requireVictim(nemesis, timing, place);
+  if (!isImpossible) requireRoles(nemesis, options, place);
   const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place);
   const mayBeFirst = (episode ?? 1) === 1 && !(cue ?? after ?? at);
   const beginsAtOnce = (mayBeFirst && nemesis.beginsAtOnce?.(options, abilities)) || undefined;
@@ -184,7 +186,7 @@ type Timing = { readonly [Name in keyof RoundOptions]?: Exclude<RoundOptions[Nam
 function timingOf(nemesis: Nemesis, options: RoundOptions): Timing {
   const isSet = ([name, value]: [string, unknown]) => !hasOwn(nemesis, name) && value !== 'none' && value !== 0;
   // A script is always a step, because it is played once.
-  return { ...(nemesis.script && { after: 'calm' }), ...Object.fromEntries(Object.entries(options).filter(isSet)) };
+  return { ...(nemesis.raftScript && { after: 'calm' }), ...Object.fromEntries(Object.entries(options).filter(isSet)) };
 }
 
 /** @throws AssayError `bad-option` if the run cannot restrict its load so */
@@ -234,6 +236,14 @@ function requireVictim({ name }: Nemesis, { victim = 0 }: Timing, { run: { nodes
   if (victim <= nodes) return;
   const message = `nemesis ${name} has victim=${victim}, but the cluster has only ${count(nodes, 'node')}`;
   throw new AssayError('bad-option', message, `Choose a lower number, or pass --nodes ${victim}.`);
+}
+
+function requireRoles(nemesis: Nemesis, options: PlannedNemesis['options'], { run: { nodes } }: UpgradedRun): void {
+  const text = nemesis.raftScript?.(options).text;
+  const needed = text === undefined ? 0 : nodesOfScripts(text === BY_LOT ? [] : parseScripts(text));
+  if (needed <= nodes) return;
+  const message = `the steps of nemesis ${nemesis.name} need ${needed} nodes, but the cluster has only ${nodes}`;
+  throw new AssayError('bad-option', message, `Pass --nodes ${needed}.`);
 }
 
 /** @throws AssayError `bad-option` unless the nemesis can play in the audit of an episode */

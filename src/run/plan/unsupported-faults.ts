@@ -37,7 +37,7 @@ export function unsupportedFaults(
   // to test.
   if (nemesis.needsThreads && !hasThreads(abilities))
     return [{ kind: 'pause', reason: NO_THREADS_REASON, isPointless: true }];
-  if (nemesis.script && abilities.cut.able && !canSteer(abilities))
+  if (nemesis.raftScript && abilities.cut.able && !canSteer(abilities))
     return nemesis
       .needs(options)
       .map((kind) => ({ kind, reason: NO_STEERING_REASON, ...(kind !== 'cut' && { isPointless: true }) }));

@@ -17,6 +17,7 @@ export class NodeView {
   term = 0;
   /** A node that asks for pre-votes counts as a candidate. */
   role: 'follower' | 'candidate' | 'leader' = 'follower';
+  isPreCandidate = false;
   /** The latest term in which it has voted, and for whom. */
   vote: { readonly term: number; readonly candidate: NodeId } | undefined;
   /** Its log is at least this long, unless a leader has shortened it since. */
@@ -25,6 +26,9 @@ export class NodeView {
   /** Of its latest term as leader: its last index at the start, its commit index, and the acknowledgements that it got. */
   electedAt = 0;
   commitIndex = 0;
+  /** The last index that it had sent when it led before. */
+  formerIndex = 0;
+  sentIndex = 0;
   readonly matched = new Map<NodeId, number>();
 
   /** Raft §5.4.1 */
@@ -68,6 +72,7 @@ export class ClusterView {
     if (message.type === 'RequestVote' && (message.preVote || term >= sender.term)) {
       if (!message.preVote && sender.role === 'leader' && term === sender.term) return;
       sender.role = 'candidate';
+      sender.isPreCandidate = message.preVote === true;
       sender.lastIndex = message.lastLogIndex ?? sender.lastIndex;
       sender.lastTerm = message.lastLogTerm ?? sender.lastTerm;
       if (!message.preVote) Object.assign(sender, { term, vote: { term, candidate: from } });
@@ -83,12 +88,18 @@ export class ClusterView {
     }
     if (message.type !== 'AppendEntries') return;
     if (sender.role !== 'leader') {
-      Object.assign(sender, { role: 'leader', electedAt: sender.lastIndex, commitIndex: 0 });
+      Object.assign(sender, {
+        role: 'leader',
+        electedAt: sender.lastIndex,
+        commitIndex: 0,
+        formerIndex: sender.sentIndex,
+      });
       sender.matched.clear();
       this.elections++;
     }
     this.ledTerm = Math.max(this.ledTerm, term);
     sender.lastIndex = Math.max(sender.lastIndex, lastIndexOf(message) ?? 0);
+    sender.sentIndex = sender.lastIndex;
     if (sender.lastIndex > sender.electedAt) sender.lastTerm = term;
     sender.commitIndex = Math.max(sender.commitIndex, message.leaderCommit ?? 0);
   }

@@ -61,7 +61,6 @@ async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[
       return isDone || campaigns(event) > before;
     };
     await stage.until({ openings, goal: isRoundOver, missed });
-    processes.requireNoneOverdue();
     if (isDone) return;
     if (before >= TIMEOUTS.most) throw new Stall(`${before} campaigns brought ${candidate} no such answer`);
     const rivals = voters.filter((voter) => processes.isFree(voter) && stage.view.of(voter).term >= own.term);
@@ -149,6 +148,12 @@ function unlessRefused(actor: Actor, candidate: NodeId, voters: readonly NodeId[
   };
 }
 
+async function elect(actor: Actor, node: NodeId, voters: readonly NodeId[]): Promise<void> {
+  const { view } = actor.stage;
+  const leads = () => view.leader === node && voters.every((voter) => view.of(voter).term === view.of(node).term);
+  if (!leads()) await canvass(actor, node, voters, unlessRefused(actor, node, voters, leads));
+}
+
 /** Ends early if the candidate leads: it may have had enough votes before the last answer. */
 async function ask(actor: Actor, candidate: NodeId, voters: readonly NodeId[]): Promise<void> {
   const { view } = actor.stage;
@@ -178,10 +183,7 @@ export const ELECTION_STEPS = {
   async timeOut(actor, [node]) {
     const own = actor.stage.view.of(node);
     const { term } = own;
-    // A node whose pre-votes are refused is as much of a candidate as its design allows.
-    await reachTerm(actor, node, () => term + 1).catch((error) => {
-      if (!(error instanceof Stall && error.design)) throw error;
-    });
+    await reachTerm(actor, node, () => term + 1);
   },
 
   async giveUp({ stage }, [node]) {
@@ -197,11 +199,12 @@ export const ELECTION_STEPS = {
     await reachTerm(actor, node, () => term - 1);
   },
 
-  async elect(actor, [node, ...voters]) {
-    const { view } = actor.stage;
-    const own = view.of(node);
-    const leads = () => view.leader === node && voters.every((voter) => view.of(voter).term === own.term);
-    if (!leads()) await canvass(actor, node, voters, unlessRefused(actor, node, voters, leads));
+  elect: (actor, [node, ...voters]) => elect(actor, node, voters),
+
+  async electWithShorterLog(actor, [node, ...voters]) {
+    await elect(actor, node, voters);
+    const { electedAt, formerIndex } = actor.stage.view.of(node);
+    if (electedAt >= formerIndex) throw new Stall(`the log of ${node} has grown again`);
   },
 
   ask: (actor, [node, ...voters]) => ask(actor, node, voters),

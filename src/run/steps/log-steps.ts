@@ -63,11 +63,7 @@ class Replication {
       if (ahead) throw new Stall(`${ahead} has moved on to a later term`);
       return false;
     };
-    const isBlocked = this.followers.some((follower) => stage.isHeld(this.node, follower));
-    await stage.until({ openings, goal: isDone, missed, withinUs: stage.context.patienceUs / 3 }).catch((error) => {
-      const isBehind = isBlocked && error instanceof Stall && stage.step.includes('commits');
-      throw isBehind ? new Stall('no later message overtakes the held one', 'likely') : error;
-    });
+    await stage.until({ openings, goal: isDone, missed, withinUs: stage.context.patienceUs / 3 });
   }
 
   untilReplicated(): Promise<void> {
@@ -93,17 +89,12 @@ async function untilSnapshot(replication: Replication, follower: NodeId): Promis
   await replication.until(goal, `${follower} was sent no snapshot`);
 }
 
-/** @param only restricts what passes in the node's term */
-async function readWith(actor: Actor, node: NodeId, others: readonly NodeId[], only: MessagePattern): Promise<void> {
-  const { stage, operations } = actor;
-  const passes = [{ term: stage.view.of(node).term, ...only }];
-  await stage.steer(between(node, others, passes, [...passes, ANSWER]));
-  // What must not pass is lost first, and takes its connection with it.
-  if (only.maxIndex !== undefined) await linger(actor, () => false);
-  const hasLeader = [node, ...others].some((each) => stage.view.of(each).role === 'leader');
-  const withinUs =
-    only.maxIndex !== undefined ? 3 * REACTION_US : hasLeader ? stage.context.patienceUs / 8 : REACTION_US;
-  await stage.watch({ goal: () => false, or: operations.read(node), withinUs });
+/** A leader's messages that leave a log as it was at the start: they end there, or they begin later and are rejected. */
+function heartbeatsOf(term: number, { commonIndex }: Actor): MessagePattern[] {
+  return [
+    { term, maxIndex: commonIndex },
+    { term, minPrevious: commonIndex + 1 },
+  ];
 }
 
 export const LOG_STEPS = {
@@ -122,24 +113,26 @@ export const LOG_STEPS = {
     const { electedAt } = leader;
     const { lastIndex } = actor.stage.view.of(follower);
     if (lastIndex >= electedAt) throw new Stall(`${node} has no entry of an earlier term that ${follower} lacks`);
+    // What the follower lacks may begin with committed entries.
+    const wanted =
+      1 + Math.max(lastIndex, ...actor.stage.context.nodes.map((each) => actor.stage.view.of(each).commitIndex));
     let [unfit, isUnderWay] = [0, false];
     const goal = (event?: WireEvent): boolean => {
-      if (!replication.isSending(event) || event.to !== follower) return replication.hasReached(electedAt);
+      if (!replication.isSending(event) || event.to !== follower)
+        return replication.hasReached(Math.min(wanted, electedAt));
       const end = lastIndexOf(event.message) ?? 0;
-      const wouldFit = end > lastIndex && !fits(event.message, [{ minPrevious: lastIndex + 1 }]);
+      const known = actor.stage.view.of(follower).lastIndex;
+      const wouldFit = end > known && !fits(event.message, [{ minPrevious: known + 1 }]);
       isUnderWay ||= wouldFit && end <= electedAt;
-      if (wouldFit && !isUnderWay && ++unfit >= MOST_UNFIT)
+      if (wouldFit && end > electedAt && known < wanted && (isUnderWay || ++unfit >= MOST_UNFIT))
         throw new Stall(`${node} sends an entry of its own term with the old ones`, 'surely');
       return false;
     };
     // The follower rejects what comes after its log. Once the old entries are under way, a reset could lose their answer.
-    const openings = () =>
-      between(
-        node,
-        [follower],
-        [{ term, maxIndex: electedAt }, ...(isUnderWay ? [] : [{ term, minPrevious: lastIndex + 1 }])],
-        [{ term }, ANSWER],
-      ).map((each) => ({ ...each, isExact: isUnderWay }));
+    const openings = () => {
+      const passes = [{ term, maxIndex: electedAt }, ...(isUnderWay ? [] : [{ term, minPrevious: lastIndex + 1 }])];
+      return between(node, [follower], passes, [{ term }, ANSWER]).map((each) => ({ ...each, isExact: isUnderWay }));
+    };
     await replication.until(goal, `${node} got no acknowledgement of its old entries`, openings);
   },
 
@@ -186,13 +179,16 @@ export const LOG_STEPS = {
       if (refusals > 0) await replication.until((event) => replication.isSending(event), `${node} sent nothing`);
       await stage.steer(replication.openings());
       const written = replication.write(Math.min(left, WAVE));
-      await replication.untilReplicated();
+      await replication.untilReplicated().catch((error) => {
+        const isBehind = error instanceof Stall && followers.some((follower) => stage.isHeld(node, follower));
+        throw isBehind ? new Stall('no later message overtakes the held one', 'likely') : error;
+      });
       await stage.watch({ goal: () => false, or: written, missed: 'no client was answered' });
       if (await written) left -= WAVE;
       else if (++refusals >= MOST_UNFIT) throw new Stall(`${node} has not acknowledged an update`);
     }
     await replication.untilReplicated();
-    // The checks of messages know only the commits that a leader has announced. The followers do not hear of this one.
+    // The checks of messages know only the commits that a leader has announced.
     const { leader } = replication;
     const goal = (event: WireEvent | undefined) =>
       leader.commitIndex >= leader.lastIndex || replication.isSending(event);
@@ -217,13 +213,43 @@ export const LOG_STEPS = {
     await stage.watch({ goal: () => false, or: operations.read(node), withinUs: REACTION_US });
   },
 
-  readWith: (actor, [node, ...others]) => readWith(actor, node, others, {}),
+  async readWith({ stage, operations }, [node, ...others]) {
+    const { term, role } = stage.view.of(node);
+    await stage.steer(between(node, others, [{ term }], [{ term }, ANSWER]));
+    const withinUs = role === 'leader' ? stage.context.patienceUs / 8 : REACTION_US;
+    await stage.watch({ goal: () => false, or: operations.read(node), withinUs });
+  },
 
-  readWithHeartbeats: (actor, [node, ...others]) => readWith(actor, node, others, { maxIndex: actor.commonIndex }),
+  async readWithHeartbeats(actor, [node, ...others]) {
+    const { stage, operations } = actor;
+    const passes = [...heartbeatsOf(stage.view.of(node).term, actor), ANSWER];
+    // What must not pass is lost first, and takes its connection with it.
+    await linger(actor, () => false, between(node, others, passes, passes));
+    await stage.watch({ goal: () => false, or: operations.read(node), withinUs: 3 * REACTION_US });
+  },
+
+  async keep(actor, [node, follower]) {
+    actor.stage.kept.push(...new Replication(actor, node, [follower]).openings());
+    await actor.stage.steer([]);
+  },
+
+  async reject(actor, [node, follower]) {
+    const replication = new Replication(actor, node, [follower]);
+    const passes = [{ term: replication.term, minPrevious: actor.stage.view.of(follower).lastIndex + 1 }];
+    const goal = (event?: WireEvent) =>
+      event?.phase === 'delivered' &&
+      event.from === follower &&
+      event.message.type === ANSWER.kind &&
+      event.message.success === false &&
+      event.message.term === replication.term;
+    // A heartbeat may have to wake the leader's replication.
+    const openings = () => between(node, [follower], [...passes, { term: replication.term, maxIndex: 0 }], [ANSWER]);
+    await replication.until(goal, `${follower} rejected nothing`, openings);
+  },
 
   async onlyHeartbeats(actor, [node, follower]) {
     const replication = new Replication(actor, node, [follower]);
-    const passes = [{ term: replication.term, maxIndex: actor.commonIndex }];
+    const passes = heartbeatsOf(replication.term, actor);
     let [unfit, isFresh] = [0, false];
     const goal = (event?: WireEvent): boolean => {
       if (event?.from !== node || event.to !== follower || event.kind !== 'AppendEntries') return false;
@@ -251,6 +277,9 @@ export const LOG_STEPS = {
 
   async holdAcknowledgement(actor, [from, to]) {
     const replication = new Replication(actor, to, [from]);
+    const { lastIndex, electedAt } = replication.leader;
+    if (lastIndex > electedAt && actor.stage.view.of(from).lastIndex > replication.target)
+      throw new Stall(`the first entry of ${to} replaces the longer log of ${from}`, 'surely');
     const isNews = replication.target > (replication.leader.matched.get(from) ?? Infinity);
     const pattern = { ...ANSWER, term: replication.term, ...(isNews && { minIndex: replication.target }) };
     actor.stage.held.push({ from, to, pattern });

@@ -28,6 +28,8 @@ export interface OperationsContext {
 export class StepOperations {
   private readonly written: { readonly reads: readonly Operation[]; isAcknowledged: boolean }[] = [];
 
+  private readonly asked: Promise<unknown>[] = [];
+
   constructor(private readonly context: OperationsContext) {}
 
   /** Resolves with whether all updates have succeeded. */
@@ -35,6 +37,10 @@ export class StepOperations {
     const { load, workload } = this.context;
     if (workload.readsOf) load().renewKeys(() => workload.renewKeys?.());
     return (await Promise.all(Array.from({ length: count }, () => this.update(node)))).every(Boolean);
+  }
+
+  async untilAnswered(): Promise<void> {
+    await Promise.all(this.asked);
   }
 
   /** Reads the latest keys. */
@@ -65,6 +71,8 @@ export class StepOperations {
 
   private async ask(request: Operation | TargetedOperation): Promise<Answer | undefined> {
     await sleep(this.context.clock, 1);
-    return await this.context.load().ask(request, true);
+    const answer = this.context.load().ask(request, true);
+    this.asked.push(answer);
+    return await answer;
   }
 }

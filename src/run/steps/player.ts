@@ -91,11 +91,10 @@ export class ScriptPlayer {
       if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
       if (ways.length === 0) return outcome;
     }
-    const lacking = { result: 'not-reached', reason: 'this cluster cannot have its faults' } as const;
-    return {
-      ...(stalls.findLast(({ result }) => result === 'not-reached') ?? stalls.at(-1) ?? lacking),
-      result: 'not-reached',
-    };
+    const last = stalls.findLast(({ result }) => result === 'not-reached') ?? stalls.at(-1);
+    return last
+      ? { ...last, result: 'not-reached' }
+      : { result: 'ruled-out', reason: 'this cluster cannot have its faults' };
   }
 
   private async attempt(
@@ -147,8 +146,7 @@ export class ScriptPlayer {
     for (const term of termsByLot(actor, cast, random)) {
       for (const text of term) if (await this.stallIn(parseStep(text), actor, cast)) break;
       if (this.context.signal.aborted) break;
-      if (cast.every((node) => processes.isFree(node)) || !(await stallOf(async () => processes.requireNoneOverdue())))
-        continue;
+      if (!stage.isInterrupted) continue;
       await stage.lift();
       await processes.restoreAll();
     }

@@ -1,7 +1,7 @@
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import type { System } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { usFromMs } from '../../core/kernel/units.js';
 import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED, type PowerDamage } from '../../core/ports/faults.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
 import { type Stage, Stall } from './stage.js';
@@ -18,7 +18,7 @@ const LONGEST_START_US = usFromMs(12_000);
 /** Pauses, crashes, restarts and removes the nodes of a script. Steps go on while the probes of those faults are under way. */
 export class Processes {
   private readonly stopped = new Map<NodeId, { readonly kind: FaultKind; readonly injected: Promise<ActiveFault> }>();
-  private readonly returning = new Map<NodeId, { readonly sinceUs: Micros; readonly healed: Promise<void> }>();
+  private readonly returning = new Map<NodeId, Promise<void>>();
   private readonly changes: Promise<ActiveFault>[] = [];
 
   constructor(
@@ -36,17 +36,10 @@ export class Processes {
     return !this.stopped.has(node) && !this.returning.has(node);
   }
 
-  /** @throws Stall if a node is taking too long to return */
-  requireNoneOverdue(): void {
-    const nowUs = this.stage.context.clock.nowUs();
-    const [late] = [...this.returning].find(([, { sinceUs }]) => nowUs - sinceUs > LONGEST_START_US) ?? [];
-    if (late) throw new Stall(`${late} does not finish its start without a quorum`);
-  }
-
   async stop(node: NodeId, kind: 'pause' | 'kill' | 'power'): Promise<void> {
     const { stage } = this;
     if (this.stopped.has(node)) throw new Stall(`${node} is already paused or down`);
-    const or = this.returning.get(node)?.healed;
+    const or = this.returning.get(node);
     if (or) await stage.watch({ goal: () => false, or, missed: `${node} has not answered since its return` });
     const nodes = [node];
     const fault: Fault =
@@ -86,7 +79,7 @@ export class Processes {
   /** Call when all messages pass again. */
   async restoreAll(): Promise<void> {
     for (const node of [...this.stopped.keys()]) await this.beginHeal(node);
-    await Promise.all([...this.returning.values()].map(({ healed }) => healed));
+    await Promise.all(this.returning.values());
     await this.stage.context.injector.healAll(await Promise.all(this.changes.splice(0)));
   }
 
@@ -94,8 +87,14 @@ export class Processes {
     const { injector, clock } = this.stage.context;
     const active = (await this.stopped.get(node)?.injected) as ActiveFault;
     this.stopped.delete(node);
-    const healed = injector.heal(active).then(() => void this.returning.delete(node));
-    this.returning.set(node, { sinceUs: clock.nowUs(), healed });
+    const overdue = clock.setTimer(LONGEST_START_US, () =>
+      this.stage.interrupt(`${node} does not finish its start without a quorum`),
+    );
+    const healed = injector.heal(active).then(() => {
+      clock.clearTimer(overdue);
+      this.returning.delete(node);
+    });
+    this.returning.set(node, healed);
     return { healed };
   }
 }

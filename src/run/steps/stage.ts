@@ -66,14 +66,30 @@ export class Stage {
    * another backs off after each reset.
    */
   isLossy = false;
+  /** The links that stay open from step to step. */
+  kept: Opening[] = [];
   /** Those of the latest wait. */
   openings: readonly Opening[] = [];
   private cut: { readonly active: ActiveFault; readonly key: string } | undefined;
+
+  private interruption: Stall | undefined;
+  private endWait: ((stall: Stall) => void) | undefined;
 
   constructor(readonly context: StageContext) {}
 
   get view(): ClusterView {
     return this.context.wire.view;
+  }
+
+  get isInterrupted(): boolean {
+    return this.interruption !== undefined;
+  }
+
+  /** Stalls this and every later wait, until all messages pass again. */
+  interrupt(reason: string): void {
+    if (!this.cut) return;
+    this.interruption = new Stall(reason);
+    this.endWait?.(this.interruption);
   }
 
   isHeld(one: NodeId, other: NodeId): boolean {
@@ -93,7 +109,7 @@ export class Stage {
   async watch(wait: Wait, beforeWaiting?: () => Promise<void>): Promise<boolean> {
     const { clock, wire, patienceUs, signal } = this.context;
     const { goal, openings, missed, withinUs = patienceUs } = wait;
-    let outcome: boolean | Error | undefined;
+    let outcome: boolean | Error | undefined = this.interruption;
     let wake = (): void => {};
     let isOver = false;
     const soon = (): void => void (isOver || clock.setTimer(DECISION_US, () => wake()));
@@ -110,6 +126,7 @@ export class Stage {
       }
     };
     wire.onEvent = observe;
+    this.endWait = end;
     void wait.or?.then(() => end(true));
     const timer = clock.setTimer(withinUs, () => end(false));
     try {
@@ -136,12 +153,15 @@ export class Stage {
   async steer(openings: readonly Opening[]): Promise<void> {
     const { nodes, injector, clock } = this.context;
     this.openings = openings;
-    const key = JSON.stringify([this.step, openings, this.held]);
+    const key = JSON.stringify([this.step, openings, this.held, this.kept]);
     if (key === this.cut?.key) return;
     const isLossy = this.isLossy && !openings.some(({ isExact }) => isExact);
     const links = allLinks(nodes).map((link): SteeredLink => {
       const isOwn = ({ from, to }: Link) => from === link.from && to === link.to;
-      const [own, holds] = [openings.filter(isOwn), this.held.filter(isOwn).map(({ pattern }) => pattern)];
+      const [own, holds] = [
+        [...openings, ...this.kept].filter(isOwn),
+        this.held.filter(isOwn).map(({ pattern }) => pattern),
+      ];
       const isOpen = own.some(({ isExact }) => !isExact);
       const harmless = isOpen ? [{ belowTerm: this.view.of(link.to).term }, { kind: 'PreVote' } as const] : [];
       return {
@@ -162,7 +182,9 @@ export class Stage {
   async lift(): Promise<void> {
     const { cut } = this;
     this.cut = undefined;
+    this.interruption = undefined;
     this.held = [];
+    this.kept = [];
     if (cut) await this.context.injector.heal(cut.active);
   }
 }

@@ -34,11 +34,18 @@ const STEPS: StepTable = {
 
   async releaseLate(actor, _, { receiver }) {
     for (const { to, pattern } of actor.stage.held) {
-      const { role, term } = actor.stage.view.of(to);
+      const { role, term, isPreCandidate } = actor.stage.view.of(to);
+      if (receiver === 'candidate' && isPreCandidate && pattern.kind === 'RequestVoteResponse')
+        throw new Stall(`${to} has gone back to asking for pre-votes`, 'surely');
       if (role !== receiver) throw new Stall(`${to} is a ${role}`);
       if (term <= (pattern.term ?? 0)) throw new Stall(`${to} is not in a later term`);
     }
     await release(actor);
+  },
+
+  async awaitClients({ stage, operations }) {
+    await stage.steer([]);
+    await stage.watch({ goal: () => false, or: operations.untilAnswered(), missed: 'a client was still waiting' });
   },
 
   pause: ({ processes }, [node]) => processes.stop(node, 'pause'),
@@ -47,6 +54,7 @@ const STEPS: StepTable = {
   losePower: ({ processes }, [node]) => processes.stop(node, 'power'),
 
   async restart({ processes }, [node]) {
+    if (processes.faultOf(node) === 'pause') throw new Stall(`${node} is paused`);
     if (!processes.faultOf(node)) await processes.stop(node, 'kill');
     await processes.bringBack(node);
   },
@@ -56,14 +64,18 @@ const STEPS: StepTable = {
     if (!(await processes.remove(node, 'learner'))) throw new Stall('the cluster has not made it a learner');
   },
 
-  async remove({ stage, processes }, [leader, node]) {
+  async remove({ stage, processes, commonIndex }, [leader, node]) {
     const own = stage.view.of(leader);
     const { lastIndex } = own;
     if (stage.view.leader !== leader) throw new Stall(`${leader} does not lead`);
     await stage.steer([]);
     void processes.remove(node);
-    // A correct leader may refuse, so the step cannot wait for an entry.
-    await stage.watch({ goal: () => own.lastIndex > lastIndex, withinUs: 2 * REACTION_US });
+    // A correct leader may refuse, unless all its entries are committed.
+    const mustBegin = lastIndex === commonIndex && own.electedAt < commonIndex;
+    const wait = mustBegin
+      ? { missed: `${leader} sent no entry for the change`, withinUs: stage.context.patienceUs / 8 }
+      : { withinUs: 2 * REACTION_US };
+    await stage.watch({ goal: () => own.lastIndex > lastIndex, ...wait });
   },
 };
 
@@ -77,7 +89,6 @@ function withNames(text: string, cast: readonly NodeId[]): string {
  * @throws Stall
  */
 export async function playStep(actor: Actor, step: RaftStep, cast: readonly NodeId[]): Promise<void> {
-  actor.processes.requireNoneOverdue();
   actor.stage.step = withNames(step.text, cast);
   // Nothing must pass between two steps, not even while a node crashes.
   if (['pause', 'resume', 'crash', 'losePower', 'restart'].includes(step.verb)) await actor.stage.steer([]);

@@ -19,7 +19,7 @@ const LATE: Readonly<Record<string, Late>> = {
   entries: {
     properties: ['LeaderCompleteness', 'StateMachineSafety'],
     follower: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; release to a follower of a later term; ${OVERWRITTEN}`,
-    candidate: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; S2 times out
+    candidate: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; S2 gives up on its leader
                 release to a candidate of a later term; ${OVERWRITTEN}`,
     leader: `${ENTRY}; S2 is elected by S3; S2 commits 1 with S3; release to a leader of a later term; ${OVERWRITTEN}`,
   },
@@ -36,16 +36,19 @@ const LATE: Readonly<Record<string, Late>> = {
     properties: ['ElectionSafety', 'LeaderCompleteness'],
     follower: `${VOTE}; S1 is elected by S2 and S3; S1 commits 1 with S2; release to a follower of a later term
                then; read at S3 with S1`,
-    // With pre-votes, S3 can raise its term only while its log is as good as the others'.
-    candidate: `${VOTE}; S3 times out; S1 is elected by S2; S1 commits 1 with S2; S3 reaches the term of S1
-                release to a candidate of a later term; then; read at S3 with S1`,
+    // With pre-votes, S3 can be a candidate only while its log is as good as the others'.
+    candidate: [
+      `${VOTE}; S3 times out; S1 is elected by S2; S1 commits 1 with S2; S3 reaches the term of S1
+       release to a candidate of a later term; then; read at S3 with S1`,
+      `${VOTE}; S3 times out; release to a candidate of a later term; then; S1 is elected by S2; S1 commits 1 with S2`,
+    ],
     leader: `${VOTE}; S3 times out; S3 is elected by S1; write 1 at S3; release to a leader of a later term
              then; S3 commits 1 with S1`,
   },
   acknowledgement: {
     properties: ['CommitQuorum'],
     follower: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; release to a follower of a later term; then; read at S1`,
-    candidate: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; S1 times out; release to a candidate of a later term; then; read at S1`,
+    candidate: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; S1 gives up on its leader; release to a candidate of a later term; then; read at S1`,
     leader: `${ACKNOWLEDGEMENT}; S2 is elected by S3; S1 is elected by S3; write 1 at S1
              release to a leader of a later term; S1 sends a heartbeat
              then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`,

@@ -21,13 +21,26 @@ function conflicts(afterwards: string): string[] {
 
 /** S1 leads again with a shorter log, and S2 has acknowledged indexes that S1 now fills with other entries. */
 export function reelected(acknowledgement: string, afterwards = ''): string[] {
-  return ['S4 and S5', 'S4 and S5 and S1'].map(
-    (voters) =>
-      `write 6 at S1; ${acknowledgement}
+  // A client may take its update to the next leader, whose log then grows as long.
+  const ways = [
+    ['', 'S4 and S5'],
+    ['the clients give up', 'S4 and S5 and S1'],
+    ['', 'S4 and S5 and S1'],
+  ];
+  return ways.map(
+    ([wait, voters]) =>
+      `write 6 at S1; ${acknowledgement}; ${wait}
        S3 is elected by ${voters}; S3 commits 1 with S4 and S5; S3 overwrites the log of S1
-       S1 is elected by S4 and S5; write 5 at S1; ${afterwards}; S1 replicates to S4; S1 sends a heartbeat
+       S1 is elected by S4 and S5 with a shorter log; write 5 at S1; ${afterwards}; S1 replicates to S4; S1 sends a heartbeat
        then; S3 is elected by S5 and S2; S3 commits 1 with S5 and S2; read at S3 with S5 and S2`,
   );
+}
+
+/** A message must end within the old entries. The backlogs put the end of a batch of 8 to 256 entries there. */
+function figure8(backlog: string): string {
+  return `${backlog}; S2 is elected by S3; write 1 at S2
+          S1 is elected by S3; S1 replicates old entries to S3; S1 sends a heartbeat
+          then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`;
 }
 
 export const LOG_CASES: readonly CaseDefinition[] = [
@@ -85,7 +98,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     rule: 'A rejection is no acknowledgement.',
     section: '§5.3',
     properties: COMMITTED,
-    script: `S1 commits 1 with S2; S2 is elected by S3; write 1 at S2; S2 reaches S3 once; S2 sends a heartbeat
+    script: `S1 commits 1 with S2; S2 is elected by S3; write 1 at S2; S2 is rejected by S3; S2 sends a heartbeat
              then; S1 is elected by S3; S1 commits 1 with S3; read at S1 with S3`,
   },
   {
@@ -94,9 +107,9 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     section: '§5.4.2',
     properties: ['LeaderCompleteness', 'StateMachineSafety'],
     covers: ['commits-old-terms'],
-    script: `write 1 at S1; S2 is elected by S3; write 1 at S2
-             S1 is elected by S3; S1 replicates old entries to S3; S1 sends a heartbeat
-             then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`,
+    script: ['write 1 at S1', 'S1 commits 56 with S2; write 14 at S1', 'S1 commits 248 with S2; write 14 at S1'].map(
+      figure8,
+    ),
   },
   {
     name: 'replaced-entries',
@@ -144,8 +157,10 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     rule: 'A restarted node applies only committed entries.',
     section: 'Figure 2',
     properties: ['StateMachineSafety'],
-    script: `write 3 at S1; S1 restarts; S2 is elected by S3 and S1; S2 commits 1 with S3; S2 overwrites the log of S1
-             then; ${S1_SERVES}`,
+    script: [
+      'S2 is elected by S3 and S1; S2 commits 1 with S3; S2 overwrites the log of S1',
+      'S2 is elected by S3; S2 commits 1 with S3; S3 is elected by S2 and S1; S3 overwrites the log of S1; S3 replicates to S2',
+    ].map((repair) => `write 3 at S1; S1 restarts; ${repair}; then; ${S1_SERVES}`),
   },
   {
     name: 'replaced-after-crash',

@@ -39,7 +39,7 @@ export const READ_CASES: readonly CaseDefinition[] = [
     rule: 'A read shows no entry that may still be replaced.',
     section: '§5.3',
     properties,
-    script: `hold a new entry from S1 to S3; read at S1 with only heartbeats of S2
+    script: `hold a new entry from S1 to S3; S1 sends only heartbeats to S2; read at S1 with only heartbeats of S2
              then; S3 is elected by S2; S3 commits 1 with S2; read at S3 with S2`,
   },
   {
@@ -61,9 +61,6 @@ export const READ_CASES: readonly CaseDefinition[] = [
     rule: 'Two of five nodes do not confirm a read.',
     section: 'thesis §6.4',
     properties,
-    script: [
-      'S2 pauses; S3 is elected by S4 and S5; S3 commits 1 with S4 and S5; S2 resumes; read at S1 with S2',
-      'S1 replicates to S2; S3 is elected by S4 and S5; S3 commits 1 with S4 and S5; read at S1 with S2',
-    ],
+    script: 'S1 keeps S2 as a follower; S3 is elected by S4 and S5; S3 commits 1 with S4 and S5; read at S1 with S2',
   },
 ];

@@ -20,20 +20,18 @@ export const SNAPSHOT_CASES: readonly CaseDefinition[] = [
   },
   {
     name: 'snapshot-meets-conflict',
-    rule: 'A snapshot replaces the entries that conflict with it, also those after its end.',
+    rule: 'A snapshot replaces the entries that conflict with it.',
     section: 'Figure 13',
     properties: ['LogMatching', 'StateMachineSafety'],
-    covers: ['snapshot-keeps-conflicting-suffix'],
     settings,
     script: `write 12 at S1; S2 is elected by S3; S2 commits ${MANY} with S3; S3 is elected by S2 and S1
              S3 sends a snapshot to S1; then; S1 is elected by S2; S1 commits 1 with S2; read at S1 with S2`,
   },
   {
     name: 'late-snapshot',
-    rule: 'A node installs no snapshot that is older than its state.',
+    rule: 'A node installs no snapshot of an earlier term.',
     section: '§7',
     properties: ['StateMachineSafety'],
-    covers: ['installs-older-snapshot'],
     settings,
     script: `S1 commits ${MANY} with S2; S1 is elected by S2 and S3; hold the snapshot from S1 to S3
              S2 is elected by S3; S2 commits 1 with S3; release; ${S3_SERVES}`,

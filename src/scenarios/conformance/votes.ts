@@ -122,7 +122,9 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     rule: 'Two of five nodes elect no leader, however often one of them votes.',
     section: '§5.2',
     properties: ['ElectionSafety', ...COMPLETE],
-    script: 'S1 commits 1 with S2 and S3; S4 asks S5 for a vote; S4 asks S5 for a vote; then; read at S4 with S5',
+    script: `S4 asks S5 for a vote; S4 asks S5 for a vote
+             then; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3; S4 reaches the term of S1
+             S4 asks S5 for a vote; read at S4 with S5`,
   },
   {
     name: 'votes-of-two-terms',

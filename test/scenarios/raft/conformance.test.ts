@@ -14,6 +14,8 @@ const MAELSTROM = { system: 'maelstrom', workload: 'lin-kv', systemOptions: { bi
 it.each([
   ['elect-no-uptodate-check', 'shorter-log'],
   ['read-index-before-term-commit', 'read-at-new-leader'],
+  ['repl-reply-from-old-leadership-counted', 'late-acknowledgement-of-replaced-entries'],
+  ['elect-stale-vote-response', 'late-vote-at-candidate'],
   ['member-learner-decides', 'commit-by-learner'],
   ['member-change-before-term-commit', 'change-at-new-leader'],
   ['member-changes-overlap', 'overlapping-changes'],
@@ -60,4 +62,20 @@ it('a system whose messages Assay cannot read is refused the steps', async () =>
   await expect(playSteps({ system: 'pbft', nodes: 4 }, raftSteps('S2 times out'))).rejects.toThrow(
     /only the simulator can stage/,
   );
+});
+
+it('a role that the cluster lacks is refused', async () => {
+  await expect(playSteps({ system: 'raft', nodes: 3 }, raftSteps('S4 crashes'))).rejects.toThrow(/need 4 nodes/);
+});
+
+it('a run says at which step its script has stalled', async () => {
+  const { checks } = await playSteps({ system: 'raft' }, raftSteps('S2 resumes', { name: 'mine' }));
+  const { summary } = checks.find(({ checker }) => checker === 'evidence') ?? {};
+  expect(summary).toContain('The script "mine" stalled at "S2 resumes": S2 is neither paused nor down.');
+});
+
+it('a server that finishes its start only with a quorum gets one in time', async () => {
+  const slow = { ...SERVER, systemOptions: { mistake: 'serves-only-with-leader' }, operationTimeoutMs: 10_000 };
+  const { verdict, cases } = await playSteps(slow, raftSteps('try; S2 restarts; S1 gives up on its leader'));
+  expect([verdict, cases?.length]).toEqual(['valid', 1]);
 });

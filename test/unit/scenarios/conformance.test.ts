@@ -11,6 +11,8 @@ const WITHOUT_CASE: Readonly<Record<string, string>> = {
   'pre-vote-raises-terms': 'it harms only availability',
   'campaigns-without-pre-votes': 'it harms only availability',
   'compacts-uncommitted': 'no step makes a node with uncommitted entries take a snapshot',
+  'installs-older-snapshot': 'it needs a snapshot that later entries of its own term overtake',
+  'snapshot-keeps-conflicting-suffix': 'it needs more waiting clients than a snapshot has entries',
   'snapshot-discards-suffix': 'it needs a snapshot that ends within a matching log',
   'removed-leader-counts-itself': 'the removed leader must then lose an election to one of two others',
   'snapshot-omits-configuration': 'no case has both a snapshot and a change of members',

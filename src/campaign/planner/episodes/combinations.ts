@@ -51,7 +51,7 @@ export async function singleFaults(possible: RunFeasibility): Promise<ScenarioSt
   const { catalogue } = possible.target;
   const faults: ScenarioStep[] = [];
   for (const [name, nemesis] of catalogue.nemeses) {
-    if (name === 'byzantine' || nemesis.script || !isBuiltInNemesis(name, catalogue)) continue;
+    if (name === 'byzantine' || nemesis.raftScript || !isBuiltInNemesis(name, catalogue)) continue;
     const kinds = kindChoices(nemesis).flatMap((kind) => (kind === 'any' ? [] : { kind }));
     const signals = name === 'kill' ? [{}, { signal: 'term' }] : [{}];
     for (const kind of kinds.length > 0 ? kinds : signals) {

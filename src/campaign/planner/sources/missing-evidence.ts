@@ -113,7 +113,7 @@ export function estimateEpisodeCount({ scenarios, kinds, nemeses, workloads }: M
 export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: Catalogue): NemesisSpec | undefined {
   const choices = [...new Set(names)].flatMap((name) => {
     const nemesis = findPlugin('nemesis', name, catalogue.nemeses);
-    if (nemesis.script) return [];
+    if (nemesis.raftScript) return [];
     return [{}, ...kindChoices(nemesis).map((choice) => ({ kind: choice }))].map((options) => ({
       spec: { name, options },
       kinds: nemesis.needs(nemesis.options.parse(options)),

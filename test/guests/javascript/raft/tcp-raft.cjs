@@ -173,6 +173,7 @@ http
   .createServer((request, response) => {
     const answer = (status, value) => response.writeHead(status).end(JSON.stringify(value));
     const [, kind, key, value] = request.url.split('/');
+    if (makes('serves-only-with-leader') && committed === 0) return answer(503, null);
     if (kind === 'status') return answer(200, { role, term });
     if (role !== 'leader') return answer(421, null);
     if (kind === 'read' && makes('reads-locally')) return answer(200, values.get(key) ?? null);
