@@ -79,7 +79,7 @@ export function withImaginaryServers(catalogue: Catalogue, { areSteered = false 
 
 /** The names of the scripts that the run plays. */
 export function casesIn({ nemeses }: RunOptions): string[] {
-  return nemeses.flatMap(({ name, options }) => (name === 'raft-steps' ? String(options.name ?? 'by lot') : []));
+  return nemeses.flatMap(({ name, options }) => (name === 'raft-script' ? String(options.name ?? 'by lot') : []));
 }
 
 function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary {

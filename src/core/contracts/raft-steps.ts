@@ -4,7 +4,7 @@ import type { FaultKind } from '../ports/faults.js';
 import { type StepSettings, type Steps, step } from './scenario-steps.js';
 
 /** The nemesis that plays scripts. */
-export const RAFT_STEPS = 'raft-steps';
+export const RAFT_STEPS = 'raft-script';
 
 /** The script whose steps are drawn while it is played. */
 export const BY_LOT = 'by lot';

@@ -1,3 +1,4 @@
+import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import type { System } from '../../core/contracts/system.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -32,6 +33,9 @@ export function folderFields(
     id: folder?.id ?? runName(options, startedAt),
     replay: options.schedule
       ? replayFileCommand(folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE)
-      : replayCommand(options, system),
+      : // Several scripts would fill the screen.
+        folder && options.nemeses.filter(({ name }) => name === RAFT_STEPS).length > 1
+        ? replayFileCommand(folder.path)
+        : replayCommand(options, system),
   };
 }

@@ -75,6 +75,8 @@ class Replication {
   }
 
   private requireLeader(): void {
+    if (this.leader.role === 'candidate' && this.leader.isPreCandidate && this.actor.stage.view.ledTerm === this.term)
+      throw new Stall(`${this.node} has stepped down for lack of a quorum`, 'likely');
     if (this.leader.role !== 'leader' || this.leader.term !== this.term) throw new Stall(`${this.node} does not lead`);
   }
 }

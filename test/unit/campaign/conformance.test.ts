@@ -118,7 +118,7 @@ describe('a run of cases', () => {
       expect(Object.keys(run.systemOptions).length > 0).toBe(outrunsLog);
       expect(run.concurrency).toBeGreaterThanOrEqual(16);
       expect(run.heal).toBeUndefined();
-      const others = run.nemeses.filter(({ name, options }) => name !== 'raft-steps' && options.until !== 'evidence');
+      const others = run.nemeses.filter(({ name, options }) => name !== 'raft-script' && options.until !== 'evidence');
       expect(others).toEqual([]);
     }
   });
@@ -348,7 +348,7 @@ describe('a certification', () => {
   async function certified(change?: Change) {
     const made: RunOptions[] = [];
     const environment = await smallEnvironment({ pool: poolOf(made, change) });
-    const nemeses = new Map([...REFERENCES.nemeses].filter(([name]) => ['kill', 'pause', 'raft-steps'].includes(name)));
+    const nemeses = new Map([...REFERENCES.nemeses].filter(([name]) => ['kill', 'pause', 'raft-script'].includes(name)));
     const catalogue = { ...environment.catalogue, nemeses };
     const { record, folder } = await certify({ ...SMALL, nodes: undefined }, { ...environment, catalogue });
     return { record, made, read: (file: string) => readFileSync(join(folder, file), 'utf8') };
