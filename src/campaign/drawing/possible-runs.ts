@@ -47,7 +47,7 @@ export class RunFeasibility {
     const { without = [] } = givenOptions;
     const planned = (run: RunOptions) => planRun(run, catalogue).catch(() => undefined);
     const kinds: FaultKind[] = [];
-    const all = [...catalogue.nemeses].flatMap(([name, { script }]) => (script ? [] : { name, options: {} }));
+    const all = [...catalogue.nemeses].flatMap(([name, { raftScript }]) => (raftScript ? [] : { name, options: {} }));
     for (const { name, options } of givenOptions.nemeses ?? all) {
       if (without.includes(name)) continue;
       const plan = await planned({ ...target.plain(0), nemeses: [{ name, options, ifPossible: true }] });

@@ -26,9 +26,9 @@ export class NodeView {
   /** Of its latest term as leader: its last index at the start, its commit index, and the acknowledgements that it got. */
   electedAt = 0;
   commitIndex = 0;
-  /** The last index that it had sent when it led before. */
-  formerIndex = 0;
-  sentIndex = 0;
+  /** The highest index that a follower has acknowledged to it, whether or not that arrived: in this term, and in its last. */
+  acknowledged = 0;
+  formerlyAcknowledged = 0;
   readonly matched = new Map<NodeId, number>();
 
   /** Raft §5.4.1 */
@@ -84,7 +84,9 @@ export class ClusterView {
     if (message.type === 'AppendEntriesResponse' && to === this.leader && term === this.of(to).term) {
       sender.role = 'follower';
       sender.lastIndex = lastIndexOf(message) || sender.lastIndex;
-      if ((lastIndexOf(message) ?? 0) >= this.of(to).lastIndex) sender.lastTerm = this.of(to).lastTerm;
+      const [leader, index] = [this.of(to), lastIndexOf(message) ?? 0];
+      if (index >= leader.lastIndex) sender.lastTerm = leader.lastTerm;
+      leader.acknowledged = Math.max(leader.acknowledged, index);
     }
     if (message.type !== 'AppendEntries') return;
     if (sender.role !== 'leader') {
@@ -92,14 +94,14 @@ export class ClusterView {
         role: 'leader',
         electedAt: sender.lastIndex,
         commitIndex: 0,
-        formerIndex: sender.sentIndex,
+        acknowledged: 0,
+        formerlyAcknowledged: sender.acknowledged,
       });
       sender.matched.clear();
       this.elections++;
     }
     this.ledTerm = Math.max(this.ledTerm, term);
     sender.lastIndex = Math.max(sender.lastIndex, lastIndexOf(message) ?? 0);
-    sender.sentIndex = sender.lastIndex;
     if (sender.lastIndex > sender.electedAt) sender.lastTerm = term;
     sender.commitIndex = Math.max(sender.commitIndex, message.leaderCommit ?? 0);
   }

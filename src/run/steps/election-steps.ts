@@ -203,8 +203,8 @@ export const ELECTION_STEPS = {
 
   async electWithShorterLog(actor, [node, ...voters]) {
     await elect(actor, node, voters);
-    const { electedAt, formerIndex } = actor.stage.view.of(node);
-    if (electedAt >= formerIndex) throw new Stall(`the log of ${node} has grown again`);
+    const { electedAt, formerlyAcknowledged } = actor.stage.view.of(node);
+    if (electedAt >= formerlyAcknowledged) throw new Stall(`the log of ${node} has grown again`);
   },
 
   ask: (actor, [node, ...voters]) => ask(actor, node, voters),
@@ -255,7 +255,10 @@ export const ELECTION_STEPS = {
       if (isAsked && event?.from === voter && event.to === node && event.kind === 'RequestVoteResponse') return true;
       const tries = campaigns(event);
       if (stage.view.hasPreVotes && own.vote?.term !== term && (tries >= PRE_VOTES || own.term >= term))
-        throw new Stall(`pre-votes keep ${node} from campaigning in that term`, 'likely');
+        throw new Stall(
+          `pre-votes keep ${node} from campaigning in that term`,
+          actor.hasReleased ? undefined : 'likely',
+        );
       if (own.term > term && tries > 0) throw new Stall(`${node} has moved on to a later term`);
       return false;
     };

@@ -13,6 +13,7 @@ async function release(actor: Actor): Promise<void> {
   const { held } = stage;
   if (held.length === 0) throw new Stall('no message is held');
   stage.held = [];
+  actor.hasReleased = true;
   const openings = held.map(({ from, to, pattern }) => ({
     from,
     to,

@@ -99,6 +99,9 @@ describe('maintenance', () => {
 
   it('is not among the nemeses whose evidence a certification needs', () => {
     const usual = usualNemeses(CATALOGUE).map(({ name }) => name);
-    expect([...CATALOGUE.nemeses.keys()].filter((name) => !usual.includes(name))).toEqual(['maintenance']);
+    expect([...CATALOGUE.nemeses.keys()].filter((name) => !usual.includes(name))).toEqual([
+      'maintenance',
+      'raft-script',
+    ]);
   });
 });

@@ -21,7 +21,7 @@ if (makes('forgets-vote')) vote = null;
 if (makes('forgets-term')) term = log.at(-1).term;
 
 let [role, committed, applied, timer] = ['follower', 0, 0, undefined];
-let votes = new Set();
+let [votes, hasHeardLeader] = [new Set(), false];
 const [next, match, values, waiting] = [{}, {}, new Map(), new Map()];
 const last = () => log.length - 1;
 const isQuorum = (count) => 2 * count > peers.length + (makes('half-is-enough') ? 0 : 1);
@@ -124,7 +124,7 @@ const HANDLERS = {
   AppendEntries(_, { term: led, prevLogIndex, prevLogTerm, entries, leaderCommit }) {
     const refusal = { type: 'AppendEntriesResponse', success: false };
     if (led < term && !makes('obeys-old-leaders')) return refusal;
-    role = 'follower';
+    [role, hasHeardLeader] = ['follower', true];
     if (makes('heartbeat-clears-vote')) vote = null;
     wait();
     if (makes('commits-before-check')) committed = Math.max(committed, Math.min(leaderCommit, last()));
@@ -169,20 +169,24 @@ net
   )
   .listen(PEER_PORT);
 
-http
-  .createServer((request, response) => {
-    const answer = (status, value) => response.writeHead(status).end(JSON.stringify(value));
-    const [, kind, key, value] = request.url.split('/');
-    if (makes('serves-only-with-leader') && committed === 0) return answer(503, null);
-    if (kind === 'status') return answer(200, { role, term });
-    if (role !== 'leader') return answer(421, null);
-    if (kind === 'read' && makes('reads-locally')) return answer(200, values.get(key) ?? null);
-    log.push({ term, command: { key, ...(kind === 'write' && { value: Number(value) }) } });
-    store();
-    waiting.set(last(), { term, answer });
-    peers.forEach(replicate);
-  })
-  .listen(CLIENT_PORT);
+const clients = http.createServer((request, response) => {
+  const answer = (status, value) => response.writeHead(status).end(JSON.stringify(value));
+  const [, kind, key, value] = request.url.split('/');
+  if (kind === 'status') return answer(200, { role, term });
+  if (role !== 'leader') return answer(421, null);
+  if (kind === 'read' && makes('reads-locally')) return answer(200, values.get(key) ?? null);
+  log.push({ term, command: { key, ...(kind === 'write' && { value: Number(value) }) } });
+  store();
+  waiting.set(last(), { term, answer });
+  peers.forEach(replicate);
+});
+
+function serve() {
+  if (clients.listening) return;
+  if (makes('serves-only-with-leader') && role !== 'leader' && !hasHeardLeader) setTimeout(serve, HEARTBEAT_MS);
+  else clients.listen(CLIENT_PORT);
+}
 
 setInterval(() => role === 'leader' && peers.forEach(replicate), HEARTBEAT_MS);
 wait();
+serve();

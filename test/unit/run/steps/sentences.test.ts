@@ -42,6 +42,8 @@ it('the manual has each step', () => {
   const manual = readFileSync(new URL('../../../../src/manual/32-conformance.md', import.meta.url), 'utf8');
   const rows = manual.slice(manual.indexOf('| step |')).match(/^\| `.*/gm) ?? [];
   const shown = rows.flatMap((row) => [...(row.split('|')[1] ?? '').matchAll(/`(.*?)`/g)].map(([, text = '']) => text));
-  const held = [...manual.matchAll(/`((?:the|a new) [a-z -]+)`/g)].map(([, what]) => `hold ${what} from S1 to S2`);
+  const held = [...manual.matchAll(/`((?:the|a new) [a-z-]+(?: request)?)`/g)].map(
+    ([, what]) => `hold ${what} from S1 to S2`,
+  );
   expect(new Set([...shown, ...held].map((text) => parseStep(text).verb))).toEqual(new Set(Object.keys(SENTENCES)));
 });
