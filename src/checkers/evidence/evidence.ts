@@ -46,6 +46,8 @@ export interface EvidenceOptions {
     /** For a nemesis of an episode: it need not inject a fault if another nemesis does. */
     readonly isOptional?: boolean;
   }[];
+  /** Whether the run has steps in Raft's words, under which hardly any operation is meant to succeed. Default: false. */
+  readonly hasScripts?: boolean;
   /** Whether the run's schedule repeats the faults of episodes, of which a few may not take effect. Default: false. */
   readonly repeatsEpisodes?: boolean;
   /**
@@ -354,7 +356,7 @@ class EvidenceChecker implements Checker {
     const dropped = this.options.dropped?.() ?? 0;
     const isSwamped = dropped >= MANY_DROPPED.least && dropped > MANY_DROPPED.times * ok;
     return [
-      ...(this.underFaults.servedNobody
+      ...(this.underFaults.servedNobody && !this.options.hasScripts
         ? ['No operation succeeded between the start of a fault and the moment when Assay began to heal it.']
         : []),
       ...(isSwamped

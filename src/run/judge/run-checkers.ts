@@ -39,6 +39,7 @@ export function createWorkloadAndCheckers(
   commands: CommandCounter | undefined;
 } {
   const { options, system, systemOptions, workload, leftOut } = plan;
+  const hasScripts = plan.nemeses.some(({ nemesis }) => nemesis.raftScript);
   const run = createWorkload(plan, random);
   const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
   if (ofWorkload.length === 0) {
@@ -80,6 +81,7 @@ export function createWorkloadAndCheckers(
       })),
       // A schedule that is meant to show a violation may need each of its faults.
       repeatsEpisodes: options.lean === true && options.schedule !== undefined && !options.schedule.shows,
+      hasScripts,
       nodes: options.nodes,
       quorum: quorumForCounts(plan),
       mayStayDown: system.mayStayDown,
@@ -93,9 +95,7 @@ export function createWorkloadAndCheckers(
       // Require only one successful operation from a schedule. It may have very few, and its run only has to show
       // whether it leads to a violation.
       // Nor more from scripts, whose results say what they have reached.
-      ...(options.schedule || plan.nemeses.some(({ nemesis }) => nemesis.raftScript)
-        ? { minOk: 1 }
-        : { ratePerSecond: demandedRate(plan) }),
+      ...(options.schedule || hasScripts ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
     }),
   ];
   return {

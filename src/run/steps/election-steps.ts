@@ -4,7 +4,7 @@ import { type Actor, linger, type StepTable } from './actor.js';
 import type { WireEvent } from './cluster-view.js';
 import { between, type Opening, Stall } from './stage.js';
 
-/** The timeouts of a candidate and its voters: after how many the voters are paused, and after how many a step gives up. */
+/** The timeouts of a candidate and its voters: after how many the voters are paused, and after how many for each voter a step gives up. */
 const TIMEOUTS = { beforePause: 5, most: 24 } as const;
 
 /** By its third pre-vote, no voter still counts on the former leader. */
@@ -62,7 +62,8 @@ async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[
     };
     await stage.until({ openings, goal: isRoundOver, missed });
     if (isDone) return;
-    if (before >= TIMEOUTS.most) throw new Stall(`${before} campaigns brought ${candidate} no such answer`);
+    if (before >= TIMEOUTS.most * voters.length)
+      throw new Stall(`${candidate} and its voters campaigned ${before} times in vain`);
     const rivals = voters.filter((voter) => processes.isFree(voter) && stage.view.of(voter).term >= own.term);
     const isDue = before >= pausedAt + TIMEOUTS.beforePause && own.role !== 'leader' && !stage.view.hasPreVotes;
     if (!isDue || rivals.length === 0 || !processes.faults.kinds.includes('pause')) continue;
