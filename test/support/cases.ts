@@ -27,7 +27,8 @@ export function playSteps(
   environment: Parameters<typeof run>[1] = {},
 ): Promise<RunRecord> {
   const nemeses = steps.map(({ name, options }) => ({ name, options }));
-  const load = { rate: 1, concurrency: 18, timeLimitMs: 1200, operationTimeoutMs: 2000 };
+  // At this rate, a shorter recovery may pass without an update. Campaigns allow as much.
+  const load = { recoveryMs: 60_000, rate: 1, concurrency: 18, timeLimitMs: 1200, operationTimeoutMs: 2000 };
   const seed = Number(process.env.ASSAY_CASE_SEED ?? 1);
   return run(
     { backend: 'sim', nodes: steps[0]?.nodes ?? 3, seed, ...load, ...cluster, nemeses },

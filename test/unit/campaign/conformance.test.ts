@@ -348,7 +348,9 @@ describe('a certification', () => {
   async function certified(change?: Change) {
     const made: RunOptions[] = [];
     const environment = await smallEnvironment({ pool: poolOf(made, change) });
-    const nemeses = new Map([...REFERENCES.nemeses].filter(([name]) => ['kill', 'pause', 'raft-script'].includes(name)));
+    const nemeses = new Map(
+      [...REFERENCES.nemeses].filter(([name]) => ['kill', 'pause', 'raft-script'].includes(name)),
+    );
     const catalogue = { ...environment.catalogue, nemeses };
     const { record, folder } = await certify({ ...SMALL, nodes: undefined }, { ...environment, catalogue });
     return { record, made, read: (file: string) => readFileSync(join(folder, file), 'utf8') };
