@@ -41,6 +41,7 @@ export async function performCases(
   const isSingle = wanted.cases.length === 1;
   const records: RunRecord[] = [];
   const codes: ExitCode[] = [];
+  const causes = new Set<string | undefined>();
   for (let [batch] = suite.batchesOf(suite.open()); batch; [batch] = suite.batchesOf(suite.open())) {
     const seed = records.length === 0 ? wanted.seed : hash32(`run ${records.length}`, wanted.seed % 0x1_0000_0000);
     const options = wanted.withFlags(await suite.runOf(batch, seed));
@@ -50,10 +51,11 @@ export async function performCases(
     // A case that stalls gives its run little to judge, and the table says so.
     const isExplained = run.doubt?.reason === 'thin-evidence' && !record.error && Boolean(record.cases?.length);
     const code = isExplained ? EXIT.valid : exitCodeOfRun(record);
-    const isRepeat = records.some((other) => summaryOfRun(other, '', false).cause === run.cause);
+    const isRepeat = causes.has(run.cause);
     if (isSingle || (code !== EXIT.valid && !isRepeat)) printRun(record, environment.store.open(record.id), session);
     records.push(record);
     codes.push(code);
+    causes.add(run.cause);
     // After an error, such as a cluster that does not start, another run would end alike.
     if (isSingle || session.signal.aborted || record.error) break;
   }

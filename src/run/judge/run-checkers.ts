@@ -94,7 +94,7 @@ export function createWorkloadAndCheckers(
       words: wordsOf(system, systemOptions),
       // Require only one successful operation from a schedule. It may have very few, and its run only has to show
       // whether it leads to a violation.
-      // Nor more from scripts, whose results say what they have reached.
+      // One is also enough for a run with scripts, because each script reports whether it reached its situation.
       ...(options.schedule || hasScripts ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
     }),
   ];

@@ -4,7 +4,10 @@ import { type Actor, linger, type StepTable } from './actor.js';
 import type { WireEvent } from './cluster-view.js';
 import { between, type Opening, Stall } from './stage.js';
 
-/** The timeouts of a candidate and its voters: after how many the voters are paused, and after how many for each voter a step gives up. */
+/**
+ * Counts of the timeouts of a candidate and its voters. After `beforePause`, the voters are paused. After `most` for each
+ * voter, the step gives up.
+ */
 const TIMEOUTS = { beforePause: 5, most: 24 } as const;
 
 /** By its third pre-vote, no voter still counts on the former leader. */
