@@ -11,6 +11,7 @@ import { asError, isPromise } from '../core/kernel/thrown.js';
 import type { Clock } from '../core/ports/clock.js';
 import { fileOf, isUsersPlugin } from './catalogue/plugin-files.js';
 import { pluginStack } from './catalogue/plugin-stack.js';
+import { combinedWorkload, partsOf } from './combined/combined-workload.js';
 import { warningOfIgnoredFields } from './ignored-fields.js';
 import type { RunPlan } from './plan/plan-run.js';
 import { checkedResult } from './plugin-results.js';
@@ -106,10 +107,14 @@ export class PluginErrorWatch {
       const file = fileOf(plugin);
       return this.watch(plugin, { kind, title, source: file ? `${title} (${relative('', file)})` : title }, '', adapt);
     };
+    const parts = partsOf(plan.workload);
     return {
       ...plan,
       system: withSharedPreparation(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
-      workload: watch('workload', plan.workload),
+      workload:
+        parts.length > 1
+          ? combinedWorkload(parts, (part) => watch('workload', part))
+          : watch('workload', plan.workload),
       nemeses: plan.nemeses.map((planned) => ({ ...planned, nemesis: watch('nemesis', planned.nemesis) })),
     };
   }

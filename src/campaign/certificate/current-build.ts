@@ -6,7 +6,7 @@ import { hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Catalogue, findPlugin, findSystem } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, findSystem, pluginNamesOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { fileOf, originOf } from '../../run/catalogue/plugin-files.js';
 import { planRun, upgradesOf } from '../../run/plan/plan-run.js';
@@ -50,7 +50,8 @@ export async function runAndCompareBuild<Run>(
       .build?.({ system, systemOptions: plan.systemOptions, upgrades: upgradesOf(plan), onProgress: () => {} })
       .catch(unlessAssays);
   const nemeses = options.nemeses.map(({ name }) => catalogue.nemeses.get(name));
-  const plugins = pluginParts([system, catalogue.workloads.get(options.workload), ...nemeses]);
+  const workloads = pluginNamesOf(options, catalogue).workloads.map((name) => catalogue.workloads.get(name));
+  const plugins = pluginParts([system, ...workloads, ...nemeses]);
   const first = await ofProgram();
   const run = await perform();
   const last = await ofProgram();

@@ -25,7 +25,7 @@ import type { SignTallies } from '../../results/store/unusual.js';
 import { type FailureId, firstFailureOf } from '../../results/verdict/failure.js';
 import { causeNameOf, verdictSentences } from '../../results/verdict/findings.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
-import { pluginArgument, replayCommand } from '../../run/record/replay-command.js';
+import { pluginArgument, replayCommand, workloadArgument } from '../../run/record/replay-command.js';
 import type { WatchedTry } from '../changed/one-try.js';
 import type { RunCostAndCoverage } from './observers/episodes.js';
 import type { InjectionPoint } from './observers/moment.js';
@@ -44,6 +44,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly options: RunOptions;
   /** The failures that the campaign attributes to this run. */
   readonly failures: readonly FailureId[];
+  /** The workloads whose checkers found a violation. Crashes, logs, liveness and traces belong to none. */
+  readonly failedWorkloads?: string[];
   /** In an exploration, whose `failures` have no places: the same failures with their places. */
   readonly placed?: readonly FailureId[];
   /** The known failures that occurred, as indexes into the request's list. */
@@ -220,7 +222,7 @@ function faultsOf({ nemeses }: RunOptions): string[] {
 export function matrixCellOf(options: RunOptions, title: string) {
   return {
     title,
-    workload: pluginArgument(options.workload, options.workloadOptions),
+    workload: workloadArgument(options),
     nemesis: faultsOf(options).join(',') || 'none',
     backend: options.backend,
     seed: options.seed,

@@ -211,12 +211,18 @@ export class ScheduleRecorder {
 
   private operations(): ScheduledOperation[] {
     let drawn = 0;
+    const drawnBy = new Map<string, number>();
     return this.invocations.map((event, index) => {
       const atUs = this.dueUs[index] as Micros;
-      drawn += event.skipped ?? 0;
-      if (!event.isAdded) return { atUs, number: drawn++, ...(event.node !== undefined && { node: event.node }) };
-      const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, ...operation } = event;
-      return { atUs, operation };
+      if (event.isAdded) {
+        const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, workload, ...operation } = event;
+        return { atUs, ...(workload && { workload }), operation };
+      }
+      const { skipped = 0, node, workload = '' } = event;
+      drawn += skipped;
+      const ownNumber = (drawnBy.get(workload) ?? 0) + skipped;
+      drawnBy.set(workload, ownNumber + 1);
+      return { atUs, number: drawn++, ...(workload && { workload, ownNumber }), ...(node !== undefined && { node }) };
     });
   }
 }

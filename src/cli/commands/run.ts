@@ -23,7 +23,7 @@ import {
   seedFlag,
   startTimeoutFlag,
 } from '../flags/load-flags.js';
-import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
+import { parsePluginSpecs, parseWorkloads } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { newSystemOptions } from '../flags/system-flags.js';
 import { badValueError, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
@@ -76,8 +76,8 @@ export function addRunCommand(program: Command, session: Session): void {
     .addOption(startTimeoutFlag('30s'))
     .optionsGroup('Clients:')
     .option(
-      '--workload <name>',
-      'what the clients do; options follow a colon, as in register:keys=3,reads=0.8',
+      '--workload <names>',
+      'what the clients do, separated by commas; options follow a colon, as in register:keys=3,reads=0.8,watch',
       RUN_DEFAULTS.workload,
     );
   for (const flag of loadFlags()) command.addOption(flag);
@@ -156,7 +156,7 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
   const chosen = <Flag extends keyof RunFlags>(flag: Flag, ofSystem: RunFlags[Flag] | undefined): RunFlags[Flag] =>
     command.getOptionValueSource(flag) === 'default' ? (ofSystem ?? flags[flag]) : flags[flag];
   const { nodeClients, startTimeout: startTimeoutMs = own.startTimeoutMs } = flags;
-  const workload = parsePluginSpec('workload', chosen('workload', own.workload));
+  const workload = parseWorkloads(chosen('workload', own.workload));
   return {
     system: system.name,
     systemOptions,

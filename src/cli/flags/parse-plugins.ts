@@ -1,5 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { hasOpenBracket } from '../../core/ports/function-names.js';
+import { combineWorkloads } from '../../results/store/workload-choice.js';
 
 /** A plugin as the command line names it: `partition:shape=bridge,interval=5s`. */
 export interface PluginSpec {
@@ -58,6 +59,14 @@ export function parsePluginSpec(flag: string, text: string): PluginSpec {
     );
   }
   return only;
+}
+
+/** Parses one workload or several, `register:keys=3,watch:life=5s`, into the one name and the options that a run stores. */
+export function parseWorkloads(text: string): PluginSpec {
+  const specs = parsePluginSpecs('workload', text);
+  if (specs.length < 2) return parsePluginSpec('workload', text);
+  const all = combineWorkloads(specs.map(({ name, options }) => ({ workload: name, workloadOptions: options })));
+  return { name: all.workload, options: all.workloadOptions as PluginSpec['options'] };
 }
 
 /** The commas in the name of a function separate nothing: `stall:at=put(int, int),duration=5ms`. */

@@ -43,6 +43,8 @@ export type DoubtReason = (typeof DOUBT_REASONS)[number];
 export interface CheckResult {
   /** The checker's name: `linearizability`, `raft-safety`, `availability`, … */
   readonly checker: string;
+  /** In a run with several workloads: the one whose operations it has judged. The run sets it. */
+  readonly workload?: string;
   readonly verdict: Verdict;
   /** Only with the verdict `valid`. It changes the check's mark, and neither the run's verdict nor the exit code. */
   readonly caveat?: Caveat;

@@ -125,6 +125,11 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
   readonly uses?: readonly string[];
   /** The parts that campaigns turn on for a system that offers them. Default: none. */
   readonly ifOffered?: readonly WorkloadPart[];
+  /**
+   * Whether the workload needs a cluster to itself. Set it if an operation sees more than its own key, as a scan does, or
+   * if the adapter knows only certain keys. Default: it may share a run with others, which puts a prefix before its keys.
+   */
+  readonly runsAlone?: boolean;
   /** Called once for each run. */
   create(context: WorkloadContext<z.output<Schema>>): WorkloadRun;
 }

@@ -55,6 +55,8 @@ export interface InvokeEvent extends Operation {
   readonly process: ProcessId;
   /** The scheduled time. It is earlier than `timeUs` if all processes were busy. */
   readonly dueUs?: Micros;
+  /** In a run with several workloads: the one that it belongs to. */
+  readonly workload?: string;
   /** Whether the run added it, as an audit adds reads. Otherwise the workload drew it. */
   readonly isAdded?: true;
   /** Whether the workload took fresh keys just before it drew this one. */

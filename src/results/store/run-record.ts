@@ -85,6 +85,8 @@ export const coverageCountSchema = coverageClassSchema.extend({ times: z.number(
 
 export const checkResultSchema = z.object({
   checker: z.string(),
+  /** In a run with several workloads: the one whose operations it has judged. */
+  workload: z.string().optional(),
   verdict: verdictSchema,
   /** Why a valid check gets no check mark: it had nothing to judge, or saw something suspicious. */
   caveat: z.enum(['not-judged', 'warning']).optional(),

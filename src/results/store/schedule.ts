@@ -152,6 +152,10 @@ const scheduledOperationSchema = z
     atUs: timeUs,
     /** Its zero-based index among the operations that the workload draws. */
     number: z.number().int().min(0).max(10_000_000).optional(),
+    /** In a run with several workloads: the one that it belongs to. Default: they take turns. */
+    workload: z.string().optional(),
+    /** With `number` and `workload`: its index among the operations that this workload draws. Default: the next. */
+    ownNumber: z.number().int().min(0).max(10_000_000).optional(),
     /** With `number`: the node to ask. Default: the client's choice. */
     node: z.string().optional(),
     /** One that the workload does not draw, such as a read of an audit. */

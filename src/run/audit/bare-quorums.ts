@@ -117,6 +117,7 @@ export class BareQuorumAudit {
       let first: Operation | undefined;
       const atOneKey = (node: NodeId) => ({
         node,
+        like: () => first,
         takes: (operation: Operation, skipped: number) =>
           updateForNode(node, { like: first, onTaken: (taken) => (first ??= taken) }).takes(operation, skipped),
       });

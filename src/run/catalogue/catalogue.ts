@@ -19,6 +19,9 @@ import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { workloadNamesOf } from '../../results/store/workload-choice.js';
+import { combinedWorkload } from '../combined/combined-workload.js';
+import { requireSharing } from '../combined/sharing.js';
 import { testCommands } from '../commands/workload.js';
 import { givenBin } from './bin-option.js';
 import { parseOptions } from './parse-options.js';
@@ -212,13 +215,18 @@ export function traitsOf(backend: string, { backends }: Pick<Catalogue, 'backend
   return backends.get(backend)?.traits ?? traitsByName(backend);
 }
 
-/** The names of the plugins that a run uses. */
-export function pluginNamesOf({
-  system,
-  workload,
-  nemeses,
-}: Pick<RunOptions, 'system' | 'workload' | 'nemeses'>): Record<PluginKind, string[]> {
-  return { systems: [system], workloads: [workload], nemeses: [...new Set(nemeses.map(({ name }) => name))] };
+/**
+ * The names of the plugins that a run uses.
+ *
+ * @param catalogue for a run that does not yet list the user's plugins: one of them may have a comma in its name
+ */
+export function pluginNamesOf(
+  run: Pick<RunOptions, 'system' | 'workload' | 'nemeses' | 'usersPlugins'>,
+  catalogue?: Pick<Catalogue, 'workloads'>,
+): Record<PluginKind, string[]> {
+  const { system, workload, nemeses } = run;
+  const workloads = catalogue?.workloads.has(workload) ? [workload] : workloadNamesOf(run);
+  return { systems: [system], workloads, nemeses: [...new Set(nemeses.map(({ name }) => name))] };
 }
 
 /**
@@ -227,7 +235,7 @@ export function pluginNamesOf({
  */
 export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
   if (!BACKENDS.some((backend) => backend === catalogue.backends.get(options.backend))) return undefined;
-  const names = pluginNamesOf(options);
+  const names = pluginNamesOf(options, catalogue);
   const system = catalogue.systems.get(options.system);
   const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
   for (const kind of PLUGIN_KINDS) {
@@ -300,19 +308,28 @@ export function ownWorkloadsOf({ ownWorkloads = [], testCommands: hasCommands }:
 }
 
 /**
- * Looks up a workload for this system: the user's of that name, or else the system's own, or else Assay's.
+ * Looks up a workload for this system: the user's of that name, or else the system's own, or else Assay's. Several
+ * names with commas between them give one workload that runs them all.
  *
- * @throws AssayError as {@link findPlugin} does
+ * @throws AssayError as {@link findPlugin} does; `unsupported` if the named workloads cannot share a cluster
  */
-export function findWorkload(system: System, name: string, { workloads }: Catalogue): Workload {
+export function findWorkload(system: System, name: string, catalogue: Catalogue): Workload {
+  const workloads = workloadsByName(system, catalogue);
+  if (workloads.has(name) || !name.includes(',')) return findPlugin('workload', name, workloads);
+  const parts = name.split(',').map((each) => findPlugin('workload', each, workloads));
+  requireSharing(parts, system);
+  return combinedWorkload(parts);
+}
+
+function workloadsByName(system: System, { workloads }: Catalogue): ReadonlyMap<string, Workload> {
   const ownWorkloads = ownWorkloadsOf(system);
-  if (ownWorkloads.length === 0) return findPlugin('workload', name, workloads);
+  if (ownWorkloads.length === 0) return workloads;
   const broken = brokenIn.get(workloads)?.flatMap(({ names }) => names) ?? [];
   const own = ownWorkloads.filter((each) => !broken.includes(each.name)).map((each) => [each.name, each] as const);
   const others = [...workloads].filter(
     ([other, each]) => isUsersPlugin(each) || own.every(([taken]) => taken !== other),
   );
-  return findPlugin('workload', name, replacePluginMap(workloads, [...own, ...others]));
+  return replacePluginMap(workloads, [...own, ...others]);
 }
 
 /** Whether this system's nodes run as guests (other people's code inside the simulator) on this backend. */

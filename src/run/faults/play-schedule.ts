@@ -8,6 +8,7 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { FunctionTracer, PausedEntry } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import { CombinedRun } from '../combined/combined-run.js';
 import { targetedAtNode } from '../load/targeted-operation.js';
 import { findFunctions, requireFunctions } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
@@ -99,6 +100,7 @@ function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): TargetLosses | 
  * @param onSkipped tells the workload that the operation had no effect
  * @param onTaken gets the number of each drawn operation that is not skipped, if the workload may have simpler ones
  * @param roles they rename the nodes that the list names
+ * @returns a function that draws the next. In a run with several workloads, it takes the one to ask unless the list names it.
  */
 export function listedOperations(
   workload: WorkloadRun,
@@ -106,18 +108,29 @@ export function listedOperations(
   onSkipped: (operation: Operation) => void,
   onTaken?: (number: number, simpler: () => Iterable<Operation>) => void,
   roles?: NodeMapping,
-): () => Operation {
+): (wanted?: string) => Operation {
   let drawn = 0;
   let taken = 0;
   const simplerThan = workload.simplerThan?.bind(workload);
-  const draw = (): Operation => {
+  const combined = workload instanceof CombinedRun ? workload : undefined;
+  const advance = (): void => {
     if (renewals.includes(drawn++)) workload.renewKeys?.();
-    return workload.next();
   };
-  return () => {
-    const { operation, number = drawn, node: part = operation?.node } = listed?.[taken++] ?? {};
+  return (wanted) => {
+    const entry = listed?.[taken++];
+    const { operation, number = drawn, node: part = operation?.node, ownNumber = 0 } = entry ?? {};
+    const drawer = entry ? entry.workload : wanted;
+    const draw = (): Operation => {
+      advance();
+      return combined ? combined.next(drawer) : workload.next();
+    };
     const node = part && (roles?.playerOf(part) ?? part);
     if (operation) return roles && node ? { ...operation, node } : operation;
+    if (combined && drawer) {
+      // Each workload skips only its own operations, so that it draws the same ones whichever others are listed.
+      while (drawn < number) advance();
+      while (combined.drawsOf(drawer) < ownNumber) onSkipped(combined.next(drawer));
+    }
     while (drawn < number) onSkipped(draw());
     if (!simplerThan) return targetedAtNode(draw(), node);
     const own = drawn;

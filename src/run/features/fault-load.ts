@@ -28,7 +28,9 @@ export function newFaultLoad({ run, clock }: Testbed, clients: Clients): LoadAro
     clock,
     run.random.fork('fault load'),
     (node) =>
-      node === undefined ? clients.started?.addOperation() : void clients.started?.ask({ node, takes: () => true }),
+      node === undefined
+        ? clients.started?.addOperation()
+        : void clients.started?.ask({ node, takesAny: true, takes: () => true }),
     () => clients.started?.isThrottled === true,
     (node) => {
       for (const request of conflictForNode(node, maySkipDraws(run))) void clients.started?.ask(request);

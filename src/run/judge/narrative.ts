@@ -8,7 +8,7 @@ import { worstFirst } from '../../results/verdict/run-verdict.js';
 import { describeBugEffects } from '../../results/words/describe-bug-effects.js';
 import { faultSources } from '../../results/words/describe-run.js';
 import { describeTraitors } from '../../results/words/describe-traitors.js';
-import { pluginArgument } from '../record/replay-command.js';
+import { pluginArgument, workloadArgument } from '../record/replay-command.js';
 
 /**
  * Summarizes a run, one sentence per item: the cause of the verdict and what it led to, what was run, and then what
@@ -61,6 +61,6 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const dropped = counts.shed > 0 ? `; ${more} dropped because every client was busy` : '';
   return (
     `${cluster} served ${count(total, 'operation')} ` +
-    `of ${pluginArgument(options.workload, options.workloadOptions)} in ${length} ${under}: ${outcomes}${dropped}.`
+    `of ${workloadArgument(options)} in ${length} ${under}: ${outcomes}${dropped}.`
   );
 }

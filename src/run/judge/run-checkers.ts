@@ -14,6 +14,7 @@ import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
+import { requireCheckers } from '../combined/part-checkers.js';
 import { makesFaulty } from '../plan/most-faulty.js';
 import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 import { IsolatedChecker } from './isolated-checker.js';
@@ -41,14 +42,7 @@ export function createWorkloadAndCheckers(
   const { options, system, systemOptions, workload, leftOut } = plan;
   const hasScripts = plan.nemeses.some(({ nemesis }) => nemesis.raftScript);
   const run = createWorkload(plan, random);
-  const ofWorkload = callPlugin(`workload ${workload.name}`, () => run.checkers());
-  if (ofWorkload.length === 0) {
-    throw new AssayError(
-      'plugin',
-      `workload ${workload.name} has no checker, so nothing would check what its clients see`,
-      "Return at least one checker from checkers(), such as linearizability({ model: 'cas-register' }).",
-    );
-  }
+  const ofWorkload = callPlugin(`workload ${workload.name}`, () => requireCheckers(workload.name, run.checkers()));
   const traceCheckers = callPlugin(`system ${system.name}`, () =>
     system.traceCheckers({
       nodes: nodeIdsOfRun(options),

@@ -8,6 +8,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
+import type { CombinedRun } from '../combined/combined-run.js';
 import type { Recorder } from '../record/recorder.js';
 import type { OutageThrottle } from './outage-throttle.js';
 import { type TargetedOperation, targetedAtNode } from './targeted-operation.js';
@@ -65,7 +66,12 @@ export interface ClientLoadContext {
   readonly skip?: (operation: Operation) => void;
   /** Whether {@link ClientLoad.ask} leaves the choice of the node to the client. Default: false. */
   readonly keepsNodes?: boolean;
+  /** Only in a run with several workloads. */
+  readonly combined?: Pick<CombinedRun, 'partOf' | 'partToSearch'> | undefined;
 }
+
+/** Draws an operation. In a run with several workloads, it may be told which one to ask. */
+type Draw = (workload?: string) => Operation;
 
 /** How final reads are retried. */
 export interface FinalReadRetries {
@@ -123,7 +129,7 @@ export class ClientLoad {
   /** Called before the next operation is drawn. */
   private renewal: (() => void) | undefined;
   /** Draws the next operation; undefined unless the schedule is running. */
-  private nextOperation: (() => Operation) | undefined;
+  private nextOperation: Draw | undefined;
   /** While positive, the schedule's operations are skipped. */
   private pauses = 0;
   /** Only what all of these allow is invoked. */
@@ -150,7 +156,7 @@ export class ClientLoad {
     ratePerSecond: number;
     random: Random;
     fixed?: FixedArrivals | undefined;
-    nextOperation: () => Operation;
+    nextOperation: Draw;
   }): void {
     const { clock } = this.context;
     const arrivals = new Arrivals(options.random, options.ratePerSecond, clock.nowUs(), options.fixed);
@@ -234,19 +240,23 @@ export class ClientLoad {
     return usFromMs(this.context.operationTimeoutMs) / this.workers.length;
   }
 
-  /** The operations that have not ended, the oldest first. */
+  /**
+   * The operations that have not ended, the oldest first. In a run with several workloads, it leaves out the watches that
+   * are meant to last. Some are always open, so nobody may wait for their end.
+   */
   get outstandingOperations(): Operation[] {
     const all = this.workers.flatMap(({ outstanding }) => outstanding ?? []);
-    return all.sort((left, right) => left.invokedUs - right.invokedUs).map(({ operation }) => operation);
+    const operations = all.sort((left, right) => left.invokedUs - right.invokedUs).map(({ operation }) => operation);
+    return this.context.combined ? operations.filter((operation) => lifetimeMsOf(operation) === 0) : operations;
   }
 
   get hasIdleProcess(): boolean {
     return this.idle.length > 0;
   }
 
-  /** Number of operations that have not ended. */
+  /** Number of the {@link outstandingOperations}. */
   get outstanding(): number {
-    return this.workers.length - this.idle.length;
+    return this.context.combined ? this.outstandingOperations.length : this.workers.length - this.idle.length;
   }
 
   /**
@@ -370,7 +380,7 @@ export class ClientLoad {
     return idle.splice(connected >= 0 ? connected : choice.int(0, idle.length - 1), 1)[0] as Worker;
   }
 
-  private take(request: Due['request'], next: () => Operation): [Operation, Origin | undefined] {
+  private take(request: Due['request'], next: Draw): [Operation, Origin | undefined] {
     const node = this.context.keepsNodes ? undefined : request?.node;
     const aim = node === undefined ? {} : { node };
     if (request && 'f' in request) {
@@ -382,8 +392,10 @@ export class ClientLoad {
     }
     const origin = this.renew();
     if (!request && this.restrictions.length === 0) return [next(), origin];
+    const isSearch = this.restrictions.length > 0 || !request?.takesAny;
+    const workload = isSearch ? this.context.combined?.partToSearch(request?.like?.(), this.isReserved) : undefined;
     for (let skipped = 0; ; skipped++) {
-      const operation = next();
+      const operation = next(workload);
       const isAllowed = !this.bars(operation) || skipped >= MOST_SKIPPED;
       if (isAllowed && (request?.takes(operation, skipped) ?? true))
         return [targetedAtNode(operation, node), { ...origin, ...(skipped > 0 && { skipped }), ...aim }];
@@ -429,6 +441,8 @@ export class ClientLoad {
     const invocation = { operation, invokedUs: timeUs, done };
     worker.outstanding = invocation;
     const event = invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined);
+    const part = this.context.combined?.partOf(operation);
+    if (part) event.workload = part.name;
     recorder.record(origin ? { ...event, ...origin } : event);
     invokeOperation(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
   }
@@ -490,7 +504,12 @@ type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
 
 // Events are built field by field, without spreads, which are slow: there are two events for each operation.
 
-function invokeEvent(process: ProcessId, operation: Operation, timeUs: Micros, dueUs: Micros | undefined): InvokeEvent {
+function invokeEvent(
+  process: ProcessId,
+  operation: Operation,
+  timeUs: Micros,
+  dueUs: Micros | undefined,
+): Mutable<InvokeEvent> {
   const { f, key, value } = operation;
   const event: Mutable<InvokeEvent> = { kind: 'invoke', timeUs, process, f };
   if (key !== undefined) event.key = key;

@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { countClientProcesses } from '../../results/store/run-record.js';
+import { CombinedRun } from '../combined/combined-run.js';
 import type { InjectorContext } from '../faults/fault-injector.js';
 import { listedOperations } from '../faults/play-schedule.js';
 import type { RunPlan } from '../plan/plan-run.js';
@@ -101,7 +102,8 @@ export class Clients {
       this.recovery.onInvoke(operation);
       return operation;
     };
-    const common = { clock, recorder, skip, onOutcome: this.onOutcome };
+    const combined = workload instanceof CombinedRun ? workload : undefined;
+    const common = { clock, recorder, skip, combined, onOutcome: this.onOutcome };
     const all = countClientProcesses(options);
     // Other workloads keep leases or locks alive, which takes their steady load.
     const spares = options.lean && runHas(options, 'sparesRequests') && workload.readsOf !== undefined;
@@ -146,7 +148,7 @@ export class Clients {
       fixed: listed && { afterUs: listed.map(({ atUs }) => atUs), forUs: usFromMs(options.timeLimitMs) },
       ratePerSecond: options.rate,
       random: random.fork('arrivals'),
-      nextOperation: () => invoked(draw()),
+      nextOperation: (part) => invoked(draw(part)),
     });
     return load;
   }
@@ -222,6 +224,7 @@ export class Clients {
 
 /** Whether the system promises an order only within a session, which a move to another node may end. */
 function hasSessions({ system, systemOptions, workloadOptions }: RunPlan): boolean {
-  const levels = [isolationOf(system, systemOptions), String(workloadOptions.isolation)];
+  const own = Object.entries(workloadOptions).filter(([name]) => /(^|\.)isolation$/.test(name));
+  const levels = [isolationOf(system, systemOptions), ...own.map(([, level]) => String(level))];
   return promiseOf(system, systemOptions) === 'sequential' || levels.some((each) => each.startsWith('strong-session'));
 }

@@ -22,7 +22,7 @@ const MOST_DRAWS = 6;
 
 const TICK_US = usFromMs(25);
 
-interface NodeClientsContext extends Pick<ClientLoadContext, 'clock' | 'recorder' | 'onOutcome'> {
+interface NodeClientsContext extends Pick<ClientLoadContext, 'clock' | 'recorder' | 'onOutcome' | 'combined'> {
   readonly options: RunOptions;
   readonly nodes: readonly NodeId[];
   readonly newClient: (process: ProcessId, home: NodeId) => Client;
@@ -57,7 +57,7 @@ export class PinnedClients {
   private isOver = false;
 
   constructor(private readonly context: NodeClientsContext) {
-    const { options, nodes, clock, recorder, onOutcome } = context;
+    const { options, nodes, clock, recorder, onOutcome, combined } = context;
     const { nodeClients = 0, operationTimeoutMs } = options;
     const readers = Math.floor(nodeClients / 2);
     let first = options.concurrency;
@@ -68,6 +68,7 @@ export class PinnedClients {
           clock,
           recorder,
           onOutcome,
+          combined,
           operationTimeoutMs,
           concurrency: size,
           processes: { first, all: countClientProcesses(options) },
@@ -127,7 +128,7 @@ export class PinnedClients {
   }
 
   private ask(team: Team): void {
-    if (team.load.outstanding === team.size) return;
+    if (!team.load.hasIdleProcess) return;
     team.askedUs = this.context.clock.nowUs();
     team.load.invokeNow(this.drawFor(team));
   }

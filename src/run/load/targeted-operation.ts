@@ -8,6 +8,10 @@ export interface TargetedOperation {
   readonly node: NodeId | undefined;
   /** Whether it looks for an update. Default: false. */
   readonly isUpdate?: boolean;
+  /** Whether it takes the first that it gets, so that any workload of the run may draw it. Default: false. */
+  readonly takesAny?: boolean;
+  /** The operation whose key it looks for, if any. Only that operation's workload can draw one. */
+  like?(): Operation | undefined;
   /** Whether to take this one. If not, the workload is told that it failed, and draws the next. */
   takes(operation: Operation, skipped: number): boolean;
 }
@@ -30,6 +34,7 @@ export function updateForNode(node: NodeId, { like, maySkip = true, onTaken }: W
   return {
     node,
     isUpdate: true,
+    like: () => like,
     takes(operation, skipped) {
       const isWanted = !onlyReads(operation) && (!maySkip || skipped >= DRAWS.forKey || isOfKey(operation));
       if (isWanted) onTaken?.(operation);
@@ -47,7 +52,7 @@ export function conflictForNode(node: NodeId, maySkip: boolean): [TargetedOperat
   };
   return [
     { node, takes: takesFirst },
-    { ...update, takes: (operation, skipped) => update.takes(operation, skipped) },
+    { ...update, like: () => update.like?.(), takes: (operation, skipped) => update.takes(operation, skipped) },
   ];
 }
 

@@ -3,6 +3,7 @@ import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { describePlace } from '../../core/ports/places.js';
+import { partsOf } from '../combined/combined-workload.js';
 import { isAuditNemesis, type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
 
@@ -18,7 +19,9 @@ export function omissionsOf(plan: RunPlan, spared?: string): Record<string, stri
 }
 
 function untested({ leftOut, system, workload, options: { avoids = [] }, traits }: RunPlan): string[] {
-  const notOffered = workload.uses?.filter((f) => !system.offers.includes(f)) ?? [];
+  const notOffered = partsOf(workload).flatMap(({ name, uses = [] }) =>
+    uses.filter((f) => !system.offers.includes(f)).map((f) => `${name} without ${f}`),
+  );
   return [
     ...untestedWithoutStatus(system),
     ...(system.testCommands && !runsTestCommands({ system, workload })
@@ -26,7 +29,7 @@ function untested({ leftOut, system, workload, options: { avoids = [] }, traits 
       : []),
     ...leftOut.map(({ nemesis, kind, reason }) => `${nemesis} without ${kind} (${reason})`),
     ...(areGuests(system, traits) ? avoids : []).map((place) => `${describePlace(place)} (left out by --avoid)`),
-    ...notOffered.map((f) => `${workload.name} without ${f} (the client of ${system.name} does not offer it)`),
+    ...notOffered.map((what) => `${what} (the client of ${system.name} does not offer it)`),
   ];
 }
 

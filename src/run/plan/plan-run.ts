@@ -25,6 +25,7 @@ import {
 import { usersPluginsAmong } from '../catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
 import { fileOf, isBuiltInFile, systemWithOptions } from '../catalogue/plugin-files.js';
+import { partsOf } from '../combined/combined-workload.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
@@ -76,7 +77,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const workload = findWorkload(system, options.workload, catalogue);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const workloadOptions = parseOptions(`workload ${workload.name}`, workload.options, options.workloadOptions);
-  requireOfferedFunctions(system, workload, catalogue);
+  for (const part of partsOf(workload)) requireOfferedFunctions(system, part, catalogue);
   requireSize(system, options.nodes);
   validateRunOptions(system, systemOptions, options, traits);
 
@@ -112,7 +113,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const standIn = await backend.standIn?.(system, systemOptions, file);
   const { usersPlugins: _, firstNode: _first, ...asked } = options;
   const specs = nemeses.map(({ spec }) => spec);
-  const usersPlugins = usersPluginsAmong(pluginNamesOf({ ...options, nemeses: specs }), catalogue);
+  const usersPlugins = usersPluginsAmong(pluginNamesOf({ ...options, nemeses: specs }, catalogue), catalogue);
   const hasDefaults = options.nemeses.some(({ ifPossible }) => ifPossible);
   const { mostFaulty = hasDefaults ? mostFaultyFor(system, systemOptions, options.nodes) : undefined } = options;
   // The race that bare quorums show needs competing requests.

@@ -3,6 +3,7 @@ import { SWITCHES } from '../../core/contracts/revisions.js';
 import type { System } from '../../core/contracts/system.js';
 import { shellQuote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { type WorkloadChoice, workloadsOf } from '../../results/store/workload-choice.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
 export function replayCommand(options: RunOptions, system?: Pick<System, 'options'>): string {
@@ -11,7 +12,7 @@ export function replayCommand(options: RunOptions, system?: Pick<System, 'option
   const flags: Flag[] = [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
-    ['workload', pluginArgument(options.workload, options.workloadOptions)],
+    ['workload', workloadArgument(options)],
     ['nemesis', options.nemeses.map(({ name, options: own }) => pluginArgument(name, own)).join(',') || 'none'],
     ['time-limit', `${options.timeLimitMs / 1000}`],
     ['recovery', `${options.recoveryMs}ms`],
@@ -78,6 +79,13 @@ function written([name, value]: Flag): string {
 export function pluginArgument(name: string, options: Readonly<Record<string, unknown>>): string {
   const entries = Object.entries(options);
   return entries.length === 0 ? name : `${name}:${entries.map(([key, value]) => `${key}=${value}`).join(',')}`;
+}
+
+/** The value of `--workload`: `register:keys=3,watch:life=5s`. */
+export function workloadArgument(run: WorkloadChoice): string {
+  return workloadsOf(run)
+    .map(({ workload, workloadOptions }) => pluginArgument(workload, workloadOptions))
+    .join(',');
 }
 
 /** Name of the flag for a system's option: `preVote` → `pre-vote`. */

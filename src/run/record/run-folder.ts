@@ -3,11 +3,14 @@ import type { System } from '../../core/contracts/system.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { SCHEDULE_FILE, scheduleText } from '../../results/store/schedule-file.js';
+import { workloadNamesOf } from '../../results/store/workload-choice.js';
 import { replayCommand, replayFileCommand } from './replay-command.js';
 
 /** `20261123T140501-raft-sim-register-42`: sorts by start time. */
 function runName(options: RunOptions, startedAt: Date): string {
-  return `${timeStamp(startedAt)}-${options.system}-${options.backend}-${options.workload}-${options.seed}`;
+  const { length } = workloadNamesOf(options);
+  const workload = length > 1 ? `${length}-workloads` : options.workload;
+  return `${timeStamp(startedAt)}-${options.system}-${options.backend}-${workload}-${options.seed}`;
 }
 
 /** Creates the folder of a run, with its schedule if it has one. */

@@ -6,7 +6,7 @@ import { calibrationText } from '../../../results/store/calibration.js';
 import { findSystem } from '../../../run/catalogue/catalogue.js';
 import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
-import { type Flag, ownFlagName, pluginArgument } from '../../../run/record/replay-command.js';
+import { type Flag, ownFlagName, pluginArgument, workloadArgument } from '../../../run/record/replay-command.js';
 import { BUILT_IN_SCENARIOS } from '../../../scenarios/index.js';
 import { MEMORY_FLAG, withMemoryFlag } from '../../bugs/memory-flag.js';
 import { beginNight } from '../../bugs/recall.js';
@@ -64,7 +64,11 @@ export async function hunt(
   if (hasClients) await drawer.firstPossible(options.seed);
   const { backend } = drawer.target;
   const flags: Flag[] = [['backend', backend]];
-  if (options.workload) flags.push(['workload', pluginArgument(options.workload.name, options.workload.options)]);
+  if (options.workload)
+    flags.push([
+      'workload',
+      workloadArgument({ workload: options.workload.name, workloadOptions: options.workload.options }),
+    ]);
   if (options.traces === false) flags.push(['without-traces']);
   const list = nemeses && (nemeses.map((each) => pluginArgument(each.name, each.options)).join(',') || 'none');
   if (list) flags.push(['nemesis', list]);

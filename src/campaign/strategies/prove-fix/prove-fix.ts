@@ -11,7 +11,7 @@ import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { pluginArgument } from '../../../run/record/replay-command.js';
+import { pluginArgument, workloadArgument } from '../../../run/record/replay-command.js';
 import { setupOfRun } from '../../../run/record/setup.js';
 import { optionsMayBeFix } from '../../changed/changes.js';
 import { cleanRunsNeeded } from '../../changed/clean-runs.js';
@@ -233,7 +233,7 @@ function changed(run: SeenRun, { systemOptions }: ProofPlan, catalogue: Catalogu
 }
 
 function requestOf({ judgesService, failed: _, ...options }: SeenRun, prefix = ''): RunRequest {
-  const workload = pluginArgument(options.workload, options.workloadOptions);
+  const workload = workloadArgument(options);
   const nemeses = options.nemeses.map(({ name, options: own }) => pluginArgument(name, own)).join(' + ') || 'none';
   const title = `${prefix}${workload} × ${nemeses} (${options.backend}, seed ${options.seed})`;
   return { title, options, judgesService, keeps: 'always' };
