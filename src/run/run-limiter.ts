@@ -71,7 +71,7 @@ export class RunLimiter {
       this.untilUs = timeUs + afterLoadUs;
     this.events++;
     if (timeUs > this.latestUs) this.latestUs = timeUs;
-    if (this.events === repeats?.events) this.end(repeats.reason);
+    if (this.events === repeats?.events) this.end(repeats.reason, repeats.wait);
     else if (this.events === mostEvents || timeUs > this.untilUs) this.end('events');
   }
 
@@ -83,9 +83,9 @@ export class RunLimiter {
     if (this.isLate()) this.end('time');
   }
 
-  end(reason: EarlyEnd['reason']): void {
+  end(reason: EarlyEnd['reason'], wait?: EarlyEnd['wait']): void {
     if (this.signal.aborted) return;
-    this.cut = { reason, events: this.events, atUs: this.latestUs };
+    this.cut = { reason, ...(wait && { wait }), events: this.events, atUs: this.latestUs };
     this.clock?.stop();
     this.onCut();
     this.stop.abort();

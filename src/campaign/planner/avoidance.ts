@@ -5,6 +5,7 @@ import { countEpisodes, type RunOptions } from '../../results/store/run-record.j
 import type { HuntState } from '../../results/store/strategy-states.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { causeAmong } from '../../results/verdict/occurrences.js';
+import { withKnownWaits } from '../runs/known-waits.js';
 import type { RunSummary } from '../runs/run-summary.js';
 import {
   COMPARED_RUN_COUNT,
@@ -43,7 +44,7 @@ export class FailureAvoidance {
   /** @param teaches whether a run learns from an earlier one */
   constructor(
     private readonly hunt: HuntContext,
-    private readonly record: Pick<CampaignRecord, 'known'>,
+    private readonly record: Pick<CampaignRecord, 'known' | 'failures' | 'hunt'>,
     private readonly lanes: number,
     private readonly teaches: (earlier: number, number: number) => boolean,
   ) {}
@@ -72,9 +73,9 @@ export class FailureAvoidance {
   /** The same, but a run that would lose all its faults stays as it is. */
   async ofWholeRun(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
     const run = await this.of(number, seed, drawn);
-    if (nemesesIn(run) > 0) return run;
+    if (nemesesIn(run) > 0) return withKnownWaits(run, this.record);
     this.avoided.delete(number);
-    return drawn;
+    return withKnownWaits(drawn, this.record);
   }
 
   /** Whether the run has what the failed runs have in common, and recent runs with new coverage lack. */

@@ -198,7 +198,9 @@ function summaryOf(
   request: RunRequest,
   { signal, leftMs }: RequestEnvironment,
 ): RunSummary {
-  const { title, options, judgesService = true, observes, known = [] } = request;
+  const { title, judgesService = true, observes, known = [] } = request;
+  // Later runs and nights may vary these options, and must not give up a wait that they have no failure for.
+  const { giveUpMs: _, ...options } = request.options;
   const reading = assessRun(record, request, signal.aborted);
   const { failures, later, placed, occurrences, isExcused } = reading;
   const apart: Partial<RunSummary> = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};

@@ -88,6 +88,11 @@ export class CatchUpChecker implements ProgressRule {
     return nowUs - this.lastUs < SILENCE_US && this.laggards().some((laggard) => !this.isOverdue(laggard));
   }
 
+  /** Whether the run waits for this node to catch up, under load or after the final reads. */
+  awaitsNode(node: NodeId, nowUs: Micros): boolean {
+    return this.underLoad?.awaited(nowUs).includes(node) || this.laggards().some((each) => each.node === node);
+  }
+
   /** Whether any node has reported a commit index. */
   get applies(): boolean {
     return this.standings.size > 0;

@@ -96,6 +96,11 @@ export class HealedMajorityChecker implements ProgressRule {
     return this.lacking(period).length > 0 ? 'service' : 'catch-up';
   }
 
+  /** Whether the quorum serves, and is waiting for this node to catch up. */
+  awaitsNode(node: NodeId, nowUs: Micros): boolean {
+    return this.awaits(nowUs) === 'catch-up' && this.period?.laggards.has(node) === true;
+  }
+
   observe(event: RunEvent): void {
     switch (event.kind) {
       case 'phase':

@@ -1,8 +1,10 @@
 import { type Command, Option } from 'commander';
 import { type BehaviourSwitch, SWITCHES } from '../../core/contracts/revisions.js';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
+import { WAITS, type Wait } from '../../core/contracts/waits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { parseDurationMs } from '../../core/kernel/units.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import { isPlace, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { ResultsStore } from '../../results/store/results.js';
@@ -40,6 +42,7 @@ interface RunFlags extends LoadFlags {
   readonly scenario?: string;
   readonly timeLimit: number;
   readonly recovery: number;
+  readonly giveUp?: string;
   readonly heal?: RunOptions['heal'];
   readonly audit?: boolean;
   readonly restartCrashed?: boolean;
@@ -95,6 +98,7 @@ export function addRunCommand(program: Command, session: Session): void {
     )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
     .addOption(recoveryFlag())
+    .option('--give-up <waits>', 'end the run as unknown after a wait, such as service=20s; a hunt sets this')
     .addOption(
       choiceFlag(
         'heal',
@@ -173,6 +177,7 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     concurrency: chosen('concurrency', own.concurrency),
     rate: chosen('rate', own.rate),
     operationTimeoutMs: chosen('operationTimeout', own.operationTimeoutMs),
+    ...(flags.giveUp !== undefined && { giveUpMs: Object.fromEntries(flags.giveUp.split(',').map(limitedWait)) }),
     ...(flags.heal && { heal: flags.heal }),
     ...(flags.audit && { audits: true }),
     ...(flags.restartCrashed && { restartsCrashed: true }),
@@ -255,6 +260,13 @@ function triedFile(text: string): [operation: string, crashes: number] {
   const [, name = '', crashes] = /^(.*)=(\d{1,9})$/.exec(text) ?? [];
   if (parseFileOperation(name)) return [name, Number(crashes)];
   throw badValueError('tried-files', text, 'Write each operation with its count, as in sync:/assay/data/log=2.');
+}
+
+function limitedWait(text: string): [wait: Wait, ms: number] {
+  const [, name, duration = ''] = /^(.*)=(.*)$/.exec(text) ?? [];
+  const [wait, ms] = [WAITS.find((each) => each === name), parseDurationMs(duration)];
+  if (wait && ms) return [wait, ms];
+  throw badValueError('give-up', text, `Write one of ${WAITS.join(', ')} with a positive time, as in service=20s.`);
 }
 
 function defaultNamed(text: string): BehaviourSwitch {

@@ -56,6 +56,7 @@ import { byVerdict, countRuns, describeStop, describeUnknown, tallyOf } from '..
 import {
   describeAlsoFound,
   describeAvoided,
+  describeGivenUp,
   describeSymptom,
   describeVariants,
 } from '../../results/words/describe-also-found.js';
@@ -174,6 +175,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     describeSuite(suiteOf(record)),
     ...(verbose ? caseLines(suiteOf(record)).map((line) => `  ${line}`) : []),
     describeAvoided(record),
+    describeGivenUp(record),
     describeReadings(record),
     ...describeSituations(record, verbose),
     describeNeverTaken(record),

@@ -25,6 +25,7 @@ export type Caveat = 'not-judged' | 'warning';
  * - `not-deterministic`: the same seed gave different events on a second run.
  * - `spun`: a guest kept computing without ever blocking, which the simulator cannot tell from an endless loop.
  * - `cut-off`: the run was stopped at a limit on its cost.
+ * - `gave-up`: the run gave up a wait before its time limit, because a hunt had stored such a failure already.
  */
 export const DOUBT_REASONS = [
   'thin-evidence',
@@ -36,6 +37,7 @@ export const DOUBT_REASONS = [
   'not-deterministic',
   'spun',
   'cut-off',
+  'gave-up',
 ] as const;
 export type DoubtReason = (typeof DOUBT_REASONS)[number];
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
+import { WAITS } from '../../core/contracts/waits.js';
 import { PLACE_PATTERN, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
@@ -167,6 +168,11 @@ export const runOptionsSchema = z.object({
   /** Time within which the cluster must serve again after all faults are healed. */
   recoveryMs: z.number().positive(),
   /**
+   * After how long the run gives up each wait. It is then cut off, and is never valid. The record of a run that gave up
+   * nothing lacks the option, and a schedule ignores it. Default: each wait lasts until its check has a verdict.
+   */
+  giveUpMs: z.partialRecord(z.enum(WAITS), z.number().positive()).optional(),
+  /**
    * With `majority-first`, the last fault in force is healed for a majority first, and the cluster must converge after
    * each step. A schedule has these steps among its faults, and needs the option for their check. Default: `at-once`.
    */
@@ -324,7 +330,9 @@ export const commandCountsSchema = z.record(
 
 /** Why a run was cut off, after how many events of history and trace, and the time of the last event. */
 const cutSchema = z.object({
-  reason: z.enum(['violation', 'standstill', 'events', 'time']),
+  reason: z.enum(['violation', 'standstill', 'events', 'time', 'gave-up']),
+  /** Only with `gave-up`. */
+  wait: z.enum(WAITS).optional(),
   events: z.number().int().nonnegative(),
   atUs: z.number(),
 });

@@ -1,6 +1,7 @@
 // What the checkers can still say of a run that was cut off.
 import { LIVENESS_CHECKS, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Checker, type CheckResult, classOf, notJudged } from '../../core/contracts/checker.js';
+import type { Wait } from '../../core/contracts/waits.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import type { EarlyEnd } from '../store/run-record.js';
@@ -19,6 +20,13 @@ const BECAUSE: Readonly<Record<EarlyEnd['reason'], string>> = {
   standstill: 'its cluster was stuck',
   events: 'it had reached its limit on events',
   time: 'it had reached its limit on real time',
+  'gave-up': 'it gave up waiting',
+};
+
+const AWAITED: Readonly<Record<Wait, string>> = {
+  service: 'for the cluster to serve again',
+  'catch-up': 'for a node to catch up',
+  restart: 'for a node to come back',
 };
 
 /** A run that ends at a standstill has finished its load, which is all that these checks judge. */
@@ -38,7 +46,7 @@ export function leftOutResult({ checker, marked }: CheckResult): CheckResult {
 export function cutOffCheck(checks: readonly CheckResult[], ending: RunEnding): CheckResult[] {
   const { cut, checkers = [] } = ending;
   if (!cut) return [];
-  const { reason, events, atUs } = cut;
+  const { reason, wait, events, atUs } = cut;
   const isStuck = reason === 'standstill';
   const unconfirmed = checks.filter(
     (check) =>
@@ -50,7 +58,8 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: RunEnding): 
   );
   const others = hasOutage ? 'Apart from the liveness findings before the cut, the run' : 'The run';
   const summary = [
-    `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}.`,
+    `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}${wait ? ` ${AWAITED[wait]}` : ''}.`,
+    ...(wait ? ['To learn whether that is a violation, repeat the run without --give-up.'] : []),
     `${isStuck ? 'Apart from that, the run' : others} was checked only for safety.`,
     ...(undeclared.length > 0
       ? [`These checkers were skipped, because they declare no \`class\`: ${enumerated(undeclared)}.`]
@@ -59,5 +68,6 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: RunEnding): 
       ? []
       : unconfirmed.map(({ summary }) => `The run was cut off, so this finding is not confirmed: ${summary}`)),
   ].join(' ');
-  return [{ checker: CUT_OFF_CHECK, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } }];
+  const doubt = reason === 'gave-up' ? reason : 'cut-off';
+  return [{ checker: CUT_OFF_CHECK, verdict: 'unknown', reason: doubt, summary, anomalies: [], facts: { events } }];
 }

@@ -16,6 +16,7 @@ export const UNKNOWN_POLICIES: Readonly<Record<UnknownReason['reason'], Unknown>
   harness: { words: 'that Assay could not finish', isTolerated: false },
   'not-deterministic': { words: 'not deterministic', isTolerated: false },
   spun: { words: 'with a node in a busy loop', isTolerated: false },
+  'gave-up': { words: 'that gave up a wait early', isTolerated: true },
   'cut-off': { words: 'cut off', isTolerated: true },
   'node-not-back': { words: 'with a node that did not come back', isTolerated: false },
   // Unless the check is one of safety: see `mayBeBug`.

@@ -3,6 +3,7 @@ import { describePlace } from '../../core/ports/places.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import { nameOf, sameFailure } from '../verdict/failure.js';
 import { type CountedFailure, occurrenceOfFailure, sharedStaleFiles } from '../verdict/occurrences.js';
+import { countRuns } from '../verdict/tally.js';
 import { neededTriggerOf } from '../verdict/triggers.js';
 
 /** What came with a failure: its trigger, and the violations that followed it in its first run. */
@@ -39,6 +40,13 @@ export function describeAvoided({ hunt }: CampaignRecord): string | undefined {
     ([trigger, runs]) => `${describePlace(trigger)} out of ${count(runs, 'run')}`,
   );
   return parts.length > 0 ? `To find other failures, the hunt left ${enumerated(parts)}.` : undefined;
+}
+
+/** Says how many runs gave up a wait. Undefined if none did. */
+export function describeGivenUp({ tally = [] }: CampaignRecord): string | undefined {
+  const runs = countRuns(tally, ({ reason }) => reason === 'gave-up');
+  if (runs === 0) return undefined;
+  return `To save time, ${count(runs, 'run')} gave up a wait like that of a stored failure, and got no verdict. Another bug may be behind such a wait, so hunt again after your fix.`;
 }
 
 /** The further stored runs of a failure and of its signs. */

@@ -16,6 +16,7 @@ import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addFileOperations } from './file-operations.js';
+import { addGivingUp } from './giving-up.js';
 import { addPeerMessages } from './peer-messages.js';
 import { addRaftSteps } from './raft-steps.js';
 import { addElectionWatch, addRecoveryPolls, addStatusProbes, digestPollerOf } from './status-probes.js';
@@ -46,6 +47,7 @@ export function addEarlyFeatures(run: RunContext): EarlyFeatures {
   addClientProgram(run);
   addCallersRunObservers(run);
   addEarlyEnd(run, sdk);
+  addGivingUp(run);
   return { scheduleWatch, sdk, contacts };
 }
 

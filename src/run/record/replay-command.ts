@@ -9,6 +9,7 @@ import { type WorkloadChoice, workloadsOf } from '../../results/store/workload-c
 export function replayCommand(options: RunOptions, system?: Pick<System, 'options'>): string {
   const off = SWITCHES.filter((name) => options[name] === false).map(flagName);
   const tried = Object.entries(options.triedFiles ?? {}).map(([name, crashes]) => `${name}=${crashes}`);
+  const waits = Object.entries(options.giveUpMs ?? {}).map(([wait, ms]) => `${wait}=${ms}ms`);
   const flags: Flag[] = [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
@@ -16,6 +17,7 @@ export function replayCommand(options: RunOptions, system?: Pick<System, 'option
     ['nemesis', options.nemeses.map(({ name, options: own }) => pluginArgument(name, own)).join(',') || 'none'],
     ['time-limit', `${options.timeLimitMs / 1000}`],
     ['recovery', `${options.recoveryMs}ms`],
+    ...(waits.length > 0 ? [['give-up', waits.join()] satisfies Flag] : []),
     ...(options.heal ? [['heal', options.heal] satisfies Flag] : []),
     ...(options.audits ? [['audit'] satisfies Flag] : []),
     ...(options.restartsCrashed ? [['restart-crashed'] satisfies Flag] : []),

@@ -126,12 +126,14 @@ export class SearchLedger implements RunLedger {
     const messages = sumReadRunCounts([search.messages, readRunCountOf(run)]);
     if (messages) search.messages = messages;
     if (record.hunt && run.reach) record.reach = mergeCoverage([record.reach, run.reach]);
-    // Do not count the scripted scenarios of an inconclusive run: it may have skipped some.
-    const later = run.verdict === 'unknown' ? 0 : countScenarios(options) - 1;
+    // Do not count the scripted scenarios of an inconclusive run: it may have skipped some. But one that gave up a wait
+    // has finished the episodes before its last.
+    const judged = (all: number): number =>
+      run.verdict !== 'unknown' ? all : doubt?.reason === 'gave-up' ? Math.max(0, all - 1) : 0;
+    const [later, episodes] = [judged(countScenarios(options)) - 1, judged(countEpisodes(options))];
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
     // Only a server's hunt measures its work in episodes, although any hunt plays its cases as such.
-    if (run.verdict !== 'unknown' && countEpisodes(options) > 0 && (run.yields || !run.cases))
-      search.episodes = (search.episodes ?? 0) + countEpisodes(options);
+    if (episodes > 0 && (run.yields || !run.cases)) search.episodes = (search.episodes ?? 0) + episodes;
     const kinds = Object.entries(counts.faults).map(([kind, { confirmed }]) => ({ [kind]: confirmed }));
     if (kinds.length > 0) search.faultKinds = sumByName([search.faultKinds, ...kinds]);
     // A run that never began has tested nothing, not even the absence of faults.

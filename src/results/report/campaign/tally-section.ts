@@ -3,7 +3,7 @@ import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord, TallyRow } from '../../store/campaign-record.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
 import { countRuns, describeTally, tallyOf } from '../../verdict/tally.js';
-import { describeAvoided } from '../../words/describe-also-found.js';
+import { describeAvoided, describeGivenUp } from '../../words/describe-also-found.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedCommand } from './folded-command.js';
 import { reportUrlOf } from './report-link.js';
@@ -19,7 +19,7 @@ export function tallySection(campaign: CampaignRecord): Markup {
   const rows = unknownRows(tally).map(rowOf);
   const judged = judgedRuns(campaign).length;
   const isPartial = judged > 0 && judged < countRuns(tally);
-  const avoided = describeAvoided(campaign);
+  const avoided = [describeAvoided(campaign), describeGivenUp(campaign)].filter(Boolean).join(' ');
   return html`<section id="tally"><h2>How the runs ended</h2>
 <p class="lede">${describeTally(tally)}${isPartial ? ` The totals at the top count only the operations and faults of the ${count(judged, 'run')} with a valid or invalid verdict.` : ''}${avoided && ` ${avoided}`}</p>
 ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Runs with an unknown verdict, and an example</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;

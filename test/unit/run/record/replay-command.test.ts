@@ -39,6 +39,7 @@ describe('replayCommand', () => {
     const optional = {
       heal: 'majority-first',
       audits: true,
+      giveUpMs: { service: 20_000 },
       restartsCrashed: true,
       triedFiles: { 'sync:/log': 1 },
       avoids: ['lost:/log'],
