@@ -55,7 +55,7 @@ nightly(describe.skipIf(lacksTools))('a quick certification of that server', () 
     const { exitCode, stdout, stderr } = await certify(undefined, folder);
     expect(exitCode, stdout).toBe(0);
     expect(stdout).toMatch(/The valid runs completed \d+ episodes/);
-    expect(stderr).toContain('This campaign needs');
+    expect(stderr).toContain('this campaign needs');
     const verified = await assay(CLASSICS, ['verify', 'latest', '--results', folder]);
     expect(verified.exitCode).toBe(0);
     expect(verified.stdout).toMatch(/No violation in \d+ runs \(\d+ episodes\)/);

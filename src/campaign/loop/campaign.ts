@@ -290,7 +290,6 @@ class Loop {
     if (this.isEnding()) return false;
     if (!fits()) {
       turn.leaveOut?.();
-      this.timekeeper.ended(request, undefined);
       return turn.leaveOut !== undefined;
     }
     const begun: Begun = { turn, runs: [], isOver: false, isUnordered: runsServers(traits) };
@@ -324,9 +323,9 @@ class Loop {
         begun.hasNewViolation ||= violation.failures.length > 0;
         this.tell(violation, prepared);
       };
-      this.timekeeper.began(request);
+      this.timekeeper.began(prepared);
       const run = await this.withSpotCheck(prepared, { onProgress, onViolation });
-      this.timekeeper.ended(request, run);
+      this.timekeeper.ended(prepared, run);
       begun.runs.push(run);
       if (run.verdict === 'invalid') onViolation(run);
       request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
@@ -423,9 +422,9 @@ class Loop {
         const assertions = joinTallies([record.assertions, ...runs.map((run) => run.assertions)]);
         if (assertions) record.assertions = assertions;
         turn.learn(runs);
+        if (runs.length > 0) this.timekeeper.counted();
         record.wallMs = this.elapsedMs();
         if (runs.some(({ runId, exampleId }) => runId ?? exampleId) || Date.now() >= this.dueMs) this.write();
-        this.timekeeper.tell();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {
         this.errors.push(error);

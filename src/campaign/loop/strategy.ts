@@ -1,9 +1,10 @@
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { CampaignRequirements } from '../../results/verdict/judge.js';
 import type { Progress } from '../../run/record/progress.js';
+import type { EstimatedGoal, GoalName } from '../runs/estimate.js';
 import type { RunRequest } from '../runs/run-request.js';
 import type { RunSummary } from '../runs/run-summary.js';
-import type { Goal, TimeRange } from '../runs/time-range.js';
+import type { Work } from './pace.js';
 
 /** Chooses the runs of a campaign. It keeps its state in the campaign's record, so that the campaign can be resumed and merged. */
 export interface Strategy {
@@ -22,33 +23,22 @@ export interface Strategy {
   readonly isUnordered?: boolean;
   /** The maximum number of runs in one turn. Default: 1. */
   readonly runsPerTurn?: number;
-  /** Estimates the remaining time. Without it, only a search that lasts until its budget ends tells that time. */
-  readonly forecast?: DurationForecast;
-  /** For a search that has a verdict before it ends. */
-  readonly goalForecast?: GoalForecast;
-  /** The episodes that are still to end, beside the runs that the `forecast` knows of. Default: 0. */
-  episodesLeft?(): number;
+  /** What the campaign has still to do. Without the goal `runs`, it ends after its number of runs, or with its budget. */
+  goals?(): Goal[];
+  /** Runs of one kind take about equally long, so each kind has its own pace. Default: all runs are of one kind. */
+  kindOf?(request: RunRequest): string;
+  /** Receives the time for each goal whenever a run has been counted. */
+  keepEstimate?(goals: readonly EstimatedGoal[]): void;
   /** The real time that measuring the nodes took before the first turn. Default: 0. */
   readonly measuredMs?: number;
 }
 
-/** Estimates how long a campaign will still take. Times count from its start. */
-export interface DurationForecast {
-  began(request: RunRequest, nowMs: number): void;
-  /** @param wallMs undefined if the run was not made in full */
-  end(request: RunRequest, wallMs: number | undefined): void;
-  left(nowMs: number): TimeRange;
-  /** The best guess at the time left while {@link left} is too wide. Default: by the speed of the runs so far. */
-  roughly?(nowMs: number): number | undefined;
-}
-
-/** Estimates the budget that a search needs for each of its goals. Times count from its start. */
-export interface GoalForecast {
-  began(request: RunRequest, nowMs: number): void;
-  advanced(request: RunRequest, progress: Progress, nowMs: number): void;
-  ended(request: RunRequest, run: RunSummary, nowMs: number): void;
-  /** In the order in which they are reached. Undefined until the pace is known. */
-  goals(nowMs: number): Goal[] | undefined;
+export interface Goal {
+  readonly name: GoalName;
+  /** At most one entry for each kind of run. */
+  readonly left: readonly Work[];
+  /** Whether this command misses the goal with any budget. Its time is then kept, but not told. Default: false. */
+  readonly isOutOfReach?: boolean;
 }
 
 /** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */

@@ -6,11 +6,11 @@ import type { ResultsStore } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import type { Progress } from '../../run/record/progress.js';
+import type { DurationEstimate, TimeLeft } from './estimate.js';
 import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
 import type { EarlyViolation, RunSummary } from './run-summary.js';
 import type { BudgetOptions, TimeBudget } from './time-budget.js';
-import type { DurationEstimate, TimeForecast } from './time-range.js';
 
 export interface BugsToPlay extends BugFolder {
   /** The options that the schedules get. Default: those that the campaign was given. */
@@ -58,7 +58,7 @@ export interface CampaignEnvironment extends BudgetOptions {
     position: { readonly number: number; readonly of: number; readonly title: string },
   ) => void;
   /** Reports, about twice a second, how long the campaign will still take. */
-  readonly onOutlook?: (outlook: TimeForecast) => void;
+  readonly onOutlook?: (outlook: TimeLeft | undefined) => void;
   /** Called within half a minute if the campaign lasts that long, and again if that estimate turns out wrong. */
   readonly onEstimate?: (estimate: DurationEstimate) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */

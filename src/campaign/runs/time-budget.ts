@@ -1,6 +1,5 @@
 import { type BackendTraits, runsServers } from '../../core/contracts/traits.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type TimeRange, UNBOUNDED_TIME } from './time-range.js';
 
 /** How far a run in progress may overrun the budget: a share of the budget, capped at `mostMs`. */
 const SLACK = { share: 0.04, mostMs: 10_000 } as const;
@@ -64,15 +63,6 @@ export class TimeBudget {
 
   /** Time until the runs in progress are cut off. */
   readonly leftMs = (): number => this.limitMs - this.reservedMs + this.slackMs - this.spentMs();
-
-  /** Limits a time to the budget. A campaign may end one run before its budget does, or one run after it. */
-  capped(needed: TimeRange): TimeRange {
-    if (this.limitMs === Number.POSITIVE_INFINITY) return needed;
-    if (this.costs.size === 0) return UNBOUNDED_TIME;
-    const leftMs = this.limitMs - this.spentMs();
-    const runMs = Math.max(this.slackMs, ...[...this.costs.values()].map(({ longestMs }) => longestMs));
-    return { leastMs: Math.min(needed.leastMs, leftMs - runMs), mostMs: Math.min(needed.mostMs, leftMs + runMs) };
-  }
 
   /** Whether it is time to abandon a run that has still not ended. Its nodes may be in an endless loop. */
   isOverdue(): boolean {

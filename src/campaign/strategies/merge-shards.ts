@@ -42,7 +42,7 @@ import { joinedVariants } from '../runs/variants.js';
 import { addSigns } from '../unusual/tally.js';
 import { CERTIFICATION_RULES } from './certify/conclude-campaign.js';
 import { EXPLORATION_RULES } from './explore/explore.js';
-import { largestEstimate } from './hunt/hunt-estimate.js';
+import { largestEstimate } from './hunt/hunt-goals.js';
 import { HUNT_RULES } from './hunt/hunt-rules.js';
 import { PROOF_RULES } from './prove-fix/conclude-proof.js';
 

@@ -1,9 +1,9 @@
-import type { DurationEstimate, JudgedGoal } from '../../campaign/runs/time-range.js';
+import type { DurationEstimate, EstimatedGoal, GoalName } from '../../campaign/runs/estimate.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { budgetFlagFor, ESTIMATE_MARGIN } from '../../results/words/describe-budget.js';
 import { describeTimeLeft } from './progress.js';
 
-const GOALS: Readonly<Record<JudgedGoal['name'], string>> = {
+const GOALS: Readonly<Record<GoalName, string>> = {
   verdict: 'a verdict',
   scenarios: 'all standard scenarios',
   runs: 'all its runs',
@@ -14,40 +14,25 @@ const GOALS: Readonly<Record<JudgedGoal['name'], string>> = {
  *
  * @param failFast whether the first violation ends it
  */
-export function describeEstimate(
-  { neededMs, isRough, isEndless, budgetMs, goals }: DurationEstimate,
-  failFast = false,
-): string {
+export function describeEstimate({ goals, budgetMs }: DurationEstimate, failFast = false): string {
+  const open = goals.filter(({ isReached }) => !isReached);
   const hasBudget = Number.isFinite(budgetMs);
   const budget = `the budget of ${budgetMs % 60_000 === 0 ? `${budgetMs / 60_000} min` : `${Math.round(budgetMs / 1000)} s`}`;
   const unless = failFast ? ', unless it finds a violation' : '';
-  if (goals?.some(({ isReached }) => !isReached)) return describeGoals(goals, hasBudget ? budget : undefined);
-  if (isEndless) {
-    if (!hasBudget) return `This search runs until you stop it${unless}.`;
-    return `This search will use ${budget}${unless}.${goals ? ' It has run enough for a verdict.' : ''}`;
+  const verdict = goals.find(({ name }) => name === 'verdict');
+  const hasVerdict = verdict?.isReached ? ' It has run enough for a verdict.' : '';
+  if (open.length === 0) {
+    if (goals.some(({ name }) => name === 'runs')) return 'This campaign has made its planned runs.';
+    return `This search ${hasBudget ? `will use ${budget}` : 'runs until you stop it'}${unless}.${hasVerdict}`;
   }
-  if (neededMs === undefined) {
-    const limit = hasBudget ? ` It stops when ${budget} is used up.` : '';
-    return `It is not known yet how long this campaign needs.${limit}`;
-  }
-  const time = `${isRough ? 'roughly' : 'about'} ${describeTime(neededMs)}`;
-  const advice = `Pass --budget ${Math.ceil((ESTIMATE_MARGIN * neededMs) / 60_000)}m, or continue later with --resume.`;
-  const takes = `This campaign needs ${time} in total${unless}.`;
-  if (!hasBudget) return takes;
-  if (neededMs > budgetMs) return `${takes} So ${budget} is not enough. ${advice}`;
-  return `${takes} So ${budget} ${ESTIMATE_MARGIN * neededMs > budgetMs ? 'should be just enough' : 'is enough'}.`;
-}
-
-/** "This hunt needs roughly 50 s for a verdict and 2 min for all standard scenarios. So the budget of 5 min is enough." */
-function describeGoals(goals: readonly JudgedGoal[], budget: string | undefined): string {
-  const open = goals.filter(({ isReached }) => !isReached);
-  const times = enumerated(open.map(({ name, neededMs }) => `${describeTime(neededMs)} for ${GOALS[name]}`));
-  const needs = `This hunt ${open.length < goals.length ? 'has run enough for a verdict. It ' : ''}needs roughly ${times}.`;
-  if (budget === undefined) return needs;
-  const short = open.find((goal) => goal.budget !== 'enough');
-  if (!short) return `${needs} So ${budget} is enough.`;
+  const isPartial = open.some((goal) => goal.isPartial);
+  const forGoal = ({ name }: EstimatedGoal): string => (verdict ? ` for ${GOALS[name]}` : '');
+  const times = enumerated(open.map((goal) => `${describeTime(goal.neededMs)}${forGoal(goal) || ' in total'}`));
+  const needs = `At the pace so far, this ${verdict ? 'hunt' : 'campaign'} needs ${isPartial ? 'at least' : 'roughly'} ${times}${unless}.${hasVerdict}`;
+  const short = open.find(({ neededMs }) => ESTIMATE_MARGIN * neededMs > budgetMs);
+  if (!short) return hasBudget && !isPartial ? `${needs} So ${budget} should be enough.` : needs;
   const advice = `Pass ${budgetFlagFor(Math.max(...open.map(({ neededMs }) => neededMs)))}, or continue later with --resume.`;
-  return `${needs} So ${budget} ${short.budget === 'doubtful' ? 'may be' : 'is'} too short for ${GOALS[short.name]}. ${advice}`;
+  return `${needs} So ${budget} ${short.neededMs > budgetMs ? 'is' : 'may be'} too short${forGoal(short)}. ${advice}`;
 }
 
 /** Below five minutes, whole minutes would be too coarse. */

@@ -1,4 +1,4 @@
-import type { TimeForecast } from '../../campaign/runs/time-range.js';
+import type { TimeLeft } from '../../campaign/runs/estimate.js';
 import { printable } from '../../core/kernel/printable.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { colours } from '../../results/report/terminal-colours.js';
@@ -10,8 +10,8 @@ export interface ProgressView {
   update(progress: Progress, label?: string): void;
   /** Shows any text in the same way. */
   show(text: string): void;
-  /** From now on, each line begins with the time left, and on a terminal with a bar. An unsettled one ends that. */
-  expect(outlook: TimeForecast): void;
+  /** From now on, each line begins with the time left, and on a terminal with a bar. Undefined ends that. */
+  expect(outlook: TimeLeft | undefined): void;
   /** Removes the line. The next update draws it again. */
   clear(): void;
 }
@@ -94,13 +94,13 @@ function plainLines(stream: ProgressStream, time: ProgressClock, everyMs: number
  * Counts an estimate down until the next one comes. None may come for long, as while a failure is shrunk. The error of
  * an estimate then grows against what is left of it, so it is dropped.
  */
-function countdown(outlook: TimeForecast, time: ProgressClock, show: (left: TimeForecast) => string): () => string {
-  const { spentMs, leftMs, isSettled } = outlook;
+function countdown(outlook: TimeLeft | undefined, time: ProgressClock, show: (left: TimeLeft) => string): () => string {
+  const { spentMs = 0, leftMs = 0 } = outlook ?? {};
   const fromMs = time.nowMs();
   return () => {
     const passedMs = time.nowMs() - fromMs;
-    const isShown = isSettled && passedMs < leftMs * FRESH_SHARE;
-    return isShown ? show({ spentMs: spentMs + passedMs, leftMs: leftMs - passedMs, isSettled }) : '';
+    const isShown = passedMs < leftMs * FRESH_SHARE;
+    return isShown ? show({ spentMs: spentMs + passedMs, leftMs: leftMs - passedMs }) : '';
   };
 }
 
@@ -109,7 +109,7 @@ export function withoutTimeLeft(line: string): string {
   return line.replace(/([█░]+ )?(\d+ (s|min|h) )+left · /, '');
 }
 
-function bar({ spentMs, leftMs }: TimeForecast): string {
+function bar({ spentMs, leftMs }: TimeLeft): string {
   const full = Math.floor((BAR_COLUMNS * spentMs) / Math.max(1, spentMs + leftMs));
   return `${'█'.repeat(full)}${'░'.repeat(BAR_COLUMNS - full)}`;
 }

@@ -7,8 +7,8 @@ import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { mergeTestedOptions, testedOptionsOf } from '../../certificate/tested-options.js';
 import { isOfShard } from '../../loop/campaign.js';
 import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
-import { type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../loop/strategy.js';
-import { atPace } from '../../planner/requirement.js';
+import type { Work } from '../../loop/pace.js';
+import { type Goal, type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../loop/strategy.js';
 import { overlapForFewRuns } from '../../planner/run-overlap.js';
 import { coverageOfRun, mergeCoverage } from '../../runs/campaign-coverage.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
@@ -17,8 +17,7 @@ import { isRepeatedByResume, type RunSummary } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
 import type { CaseRuns } from './case-runs.js';
 import { CERTIFICATION_RULES } from './conclude-campaign.js';
-import { EpisodeProgress } from './episode-progress.js';
-import { CertificationForecast } from './forecast.js';
+import { EpisodeRuns } from './episode-runs.js';
 import { isVariedRun, type PlannedCampaign, type TitledRun } from './plan-campaign.js';
 import { Planners } from './planners.js';
 import { FAULT_PAIRS_LABEL, restartsTooSlowly } from './server-runs.js';
@@ -28,12 +27,11 @@ import { StoppingRule } from './stopping-rule.js';
 export class CertifyStrategy implements Strategy {
   readonly rules = CERTIFICATION_RULES;
   readonly stoppingRule: StoppingRule;
-  readonly forecast: CertificationForecast;
   readonly ahead: number;
   /** The runs of this shard. */
   private readonly own: readonly TitledRun[];
   private readonly planners: Planners;
-  private readonly episodes: EpisodeProgress | undefined;
+  private readonly episodes: EpisodeRuns | undefined;
 
   constructor(
     private readonly record: CampaignRecord,
@@ -41,19 +39,16 @@ export class CertifyStrategy implements Strategy {
     private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
     cases?: CaseRuns,
   ) {
-    const { budgetMs, budget, jobs = 1 } = environment;
+    const { budgetMs, budget } = environment;
     // The plan in the record counts. An older version of Assay may have written it.
     const { runs, needs } = record.plan as CampaignPlan;
     const titles = new Set(runs.filter((_, index) => isOfShard(index, record.shard)).map(({ title }) => title));
     this.own = planned.runs.filter(({ title }) => titles.has(title));
     this.notePairsLeftOut();
     record.budget = budgetMs === undefined ? undefined : { limitMs: budgetMs, leftOut: [] };
-    const made = finishedRunTitles(record);
-    const open = this.own.filter(({ title }) => !made.has(title));
     this.planners = new Planners(record, planned, environment);
-    this.episodes = needs && planned.drawer && new EpisodeProgress(record, needs, planned.drawer, budget);
+    this.episodes = needs && planned.drawer && new EpisodeRuns(record, needs, planned.drawer, budget);
     this.stoppingRule = new StoppingRule(record, planned, this.own, this.episodes, environment, cases);
-    this.forecast = new CertificationForecast(atCurrentPace(open, record), record, jobs);
     this.ahead = needs ? overlapForFewRuns(record.shard?.of ?? 1).ahead : Number.POSITIVE_INFINITY;
   }
 
@@ -70,8 +65,22 @@ export class CertifyStrategy implements Strategy {
     }
   }
 
-  episodesLeft(): number {
-    return this.episodes?.left() ?? 0;
+  goals(): Goal[] {
+    const { record, episodes } = this;
+    const settled = new Set([...finishedRunTitles(record), ...(record.budget?.leftOut ?? [])]);
+    const amounts = new Map<string, number>(episodes && [[episodes.needs.backend, episodes.left()]]);
+    for (const kind of this.own.filter(({ title }) => !settled.has(title)).map((run) => this.kindOf(run)))
+      amounts.set(kind, (amounts.get(kind) ?? 0) + 1);
+    const left = [...amounts].map(
+      ([kind, amount]): Work => ({ kind, amount, unit: kind === episodes?.needs.backend ? 'schedules' : 'runs' }),
+    );
+    return [{ name: 'runs', left }];
+  }
+
+  /** A short randomized run says little about a long one, and one backend nothing about another. */
+  kindOf(run: RunRequest | TitledRun): string {
+    const { backend } = run.options;
+    return isVariedRun(run) && backend !== this.episodes?.needs.backend ? `${backend}, randomized` : backend;
   }
 
   /** Makes only the turn's first run, without follow-ups, and adds to the record what it has tested. */
@@ -131,14 +140,4 @@ export class CertifyStrategy implements Strategy {
     const isBrief = wasVaried && run.verdict === 'invalid' && cause.shortest.runId !== runId;
     if (isBrief) folder.write(REPORT_FILE, renderBriefHtml(run.record));
   }
-}
-
-/** Gives the runs as the record's calibration scales them. They are scaled again only if that has changed. */
-function atCurrentPace(runs: readonly TitledRun[], record: CampaignRecord): () => readonly TitledRun[] {
-  let paced: { readonly by: unknown; readonly runs: TitledRun[] } | undefined;
-  return () => {
-    const by = record.calibration;
-    if (!paced || paced.by !== by) paced = { by, runs: runs.map((run) => (isVariedRun(run) ? run : atPace(run, by))) };
-    return paced.runs;
-  };
 }

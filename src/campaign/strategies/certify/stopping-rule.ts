@@ -11,7 +11,7 @@ import { addedRuns, MOST_AGAIN } from '../../planner/sources/required-runs.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import { isRepeatedByResume } from '../../runs/run-summary.js';
 import type { CaseRuns } from './case-runs.js';
-import type { EpisodeProgress } from './episode-progress.js';
+import type { EpisodeRuns } from './episode-runs.js';
 import type { Gap } from './gap.js';
 import { hasNewViolation } from './needs.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
@@ -35,7 +35,7 @@ export class StoppingRule {
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
     private readonly own: readonly TitledRun[],
-    private readonly episodes: EpisodeProgress | undefined,
+    private readonly episodes: EpisodeRuns | undefined,
     private readonly environment: CampaignEnvironment,
     private readonly cases?: CaseRuns,
   ) {}
@@ -65,7 +65,7 @@ export class StoppingRule {
    * then an episode for each kind of fault and each workload that it has not had. The hunt's further runs give the rest.
    */
   private async *missingEpisodes(
-    episodes: EpisodeProgress,
+    episodes: EpisodeRuns,
     planners: Planners,
     peek: PreviewRun,
   ): AsyncGenerator<Gap | 'wait'> {
@@ -81,7 +81,6 @@ export class StoppingRule {
       yield* this.cases?.round() ?? [];
       yield* episodes.scriptedRuns();
     }
-    episodes.hasBreadth = true;
     while (!episodes.hasEnded()) {
       if (episodes.toBegin() <= 0) yield 'wait';
       if (episodes.toBegin() <= 0) break;

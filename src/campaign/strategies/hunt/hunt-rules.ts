@@ -95,7 +95,7 @@ export const HUNT_RULES: CampaignRules = {
 };
 
 /** The finished runs, and the schedules of faults that they played. */
-function playedIn({ search, tally = [] }: CampaignRecord): Record<'finished' | 'played', number> {
+export function playedIn({ search, tally = [] }: CampaignRecord): Record<'finished' | 'played', number> {
   const finished = countRuns(tally, ({ reason }) => reason !== 'cut-off');
   return { finished, played: finished + (search?.laterSchedules ?? 0) };
 }
@@ -124,8 +124,7 @@ function tooFewRuns(record: CampaignRecord): CampaignEvidence | undefined {
 }
 
 function adviceOnBudget({ search, wallMs, limits }: CampaignRecord): string {
-  if (search?.estimate)
-    return `At this speed, ${budgetFlagFor(search.estimate.verdictMs)} should be enough for a verdict.`;
+  if (search?.estimate) return `At the pace so far, a verdict needs about ${budgetFlagFor(search.estimate.verdictMs)}.`;
   // A build may have outlasted the budget.
   const hadMs = Math.min(wallMs, limits?.budgetMs ?? wallMs);
   const flag = budgetFlagFor(Math.max(WITHOUT_PACE.ms, WITHOUT_PACE.times * hadMs));

@@ -26,10 +26,10 @@ afterEach(() => vi.unstubAllEnvs());
 describe('progress', () => {
   it('counts the time left down, and shows none once the estimate is old or withdrawn', () => {
     const { written, time, view } = screen({ isTTY: false });
-    view.expect({ spentMs: 0, leftMs: 155_000, isSettled: true });
+    view.expect({ spentMs: 0, leftMs: 155_000 });
     for (time.ms = 0; time.ms <= 20_000; time.ms += 10_000) view.show('shrinking');
-    view.expect({ spentMs: 0, leftMs: 60_000, isSettled: true });
-    view.expect({ spentMs: 0, leftMs: 60_000, isSettled: false });
+    view.expect({ spentMs: 0, leftMs: 60_000 });
+    view.expect(undefined);
     view.show('run 3');
     expect(written).toEqual(['3 min left · shrinking\n', '2 min left · shrinking\n', 'shrinking\n', 'run 3\n']);
   });
@@ -77,7 +77,7 @@ describe('progress', () => {
   it('of a campaign has the time left, and on a terminal a bar', () => {
     const [terminal, log] = [screen({ isTTY: true }), screen({ isTTY: false })];
     for (const { view } of [terminal, log]) {
-      view.expect({ spentMs: 60_000, leftMs: 180_000, isSettled: true });
+      view.expect({ spentMs: 60_000, leftMs: 180_000 });
       view.show('run 3');
     }
     expect(terminal.written.map(visible)).toEqual(['████░░░░░░░░░░░░ 3 min left · run 3']);

@@ -8,11 +8,7 @@ import { leftOutScenario } from '../../drawing/one-scenario.js';
 import { usersScenariosOf } from '../../drawing/users-plugins.js';
 import { proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
 import { overlapForFewRuns } from '../../planner/run-overlap.js';
-import {
-  estimateEpisodeCount,
-  MISSING_EVIDENCE,
-  runsForMissingEvidence,
-} from '../../planner/sources/missing-evidence.js';
+import { MISSING_EVIDENCE, runsForMissingEvidence } from '../../planner/sources/missing-evidence.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { isInterrupted, isRepeatedByResume } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
@@ -27,22 +23,12 @@ const DRAWN_SHARE = 0.5;
 /** A campaign gives up once it has this many inconclusive runs, and more of those than of others. */
 const MOST_UNKNOWN = 5;
 
-/**
- * What an episode usually costs, compared with one of the opening. The first run has little load, a script has few
- * episodes for its start, and drawn runs have more nodes and more leaders.
- */
-const COSTS = { first: 0.6, opening: 1, scripted: 1.3, drawn: 1.9 } as const;
-
 /** Names and counts the runs with episodes that a certification makes of a server in the simulator. */
-export class EpisodeProgress {
-  /** Whether the scripts for each kind of fault and each workload have begun. */
-  hasBreadth = false;
+export class EpisodeRuns {
   /** The episodes that each run in progress is to play, by its title. */
   private readonly running = new Map<string, number>();
   private readonly ended = { unknown: 0, others: 0 };
   private isOver = false;
-  /** The episodes of the runs that have begun, and the sum of their {@link COSTS}. */
-  private readonly begun = { episodes: 0, cost: 0 };
   /** The planner's turns so far. Each shard has its own scripts, so only the `drawn` ones count for titles, seeds and shares. */
   private readonly turns = { all: 0, drawn: 0 };
 
@@ -90,13 +76,9 @@ export class EpisodeProgress {
     return this.gap(run.title, { kind: 'stored-run', run });
   }
 
-  /** How many episodes like those so far would take as long as the remaining ones, as far as that can be foreseen. */
+  /** The episodes that are still to end. Scripts for missing evidence may add some. */
   left(): number {
-    if (this.isOver) return 0;
-    const chosen = this.hasBreadth ? 0 : estimateEpisodeCount(missingEvidenceOf(this.needs, this.record));
-    const drawn = Math.max(0, this.toBegin() - chosen, this.hasBreadth ? 0 : this.drawnLacking());
-    const usualCost = this.begun.cost / this.begun.episodes || 1;
-    return this.inProgress() + (chosen * COSTS.scripted + drawn * COSTS.drawn) / usualCost;
+    return this.isOver ? 0 : this.inProgress() + Math.max(0, this.toBegin());
   }
 
   /** Notes what the budget has left out, and which of the user's scenarios are untested. */
@@ -110,11 +92,6 @@ export class EpisodeProgress {
         record.leftOut.push(leftOutScenario(scenario, 'no conclusive episode played it'));
     }
     this.isOver = true;
-  }
-
-  private costOf({ measures, number }: RunRequest): number {
-    if (measures) return COSTS.first;
-    return number === undefined ? COSTS.scripted : this.hasBreadth ? COSTS.drawn : COSTS.opening;
   }
 
   private inProgress(): number {
@@ -187,10 +164,7 @@ export class EpisodeProgress {
       propose: proposeOneRun(async () => {
         const proposed = (await turn.propose()) as RunRequest;
         const { options, judgesService } = asChosen(proposed.options, this.drawer);
-        const episodes = episodesOf(options);
-        running.set(title, episodes);
-        this.begun.episodes += episodes;
-        this.begun.cost += episodes * this.costOf(proposed);
+        running.set(title, episodesOf(options));
         return { ...proposed, title, options, keeps: 'always', ...(!judgesService && { judgesService }) };
       }),
       leaveOut: () => {

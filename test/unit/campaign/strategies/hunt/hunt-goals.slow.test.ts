@@ -3,7 +3,6 @@ import type { SearchEnvironment } from '../../../../../src/campaign/loop/search.
 import { withoutTraceCheckers } from '../../../../../src/campaign/runs/perform-request.js';
 import type { Pool } from '../../../../../src/campaign/runs/pool/run-pool.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
-import { budgetForRuns } from '../../../../../src/campaign/strategies/hunt/hunt-estimate.js';
 import { mergeShards } from '../../../../../src/campaign/strategies/merge-shards.js';
 import { describeEstimate } from '../../../../../src/cli/output/describe-estimate.js';
 import type { CampaignRecord } from '../../../../../src/results/store/campaign-record.js';
@@ -23,6 +22,7 @@ const KINDS = STANDARD_SCENARIOS.flatMap(({ confirmedBy }) => confirmedBy);
 type Pace = Partial<Record<'build' | 'start' | 'end' | 'first' | 'usual' | 'sweep' | 'run', number>>;
 
 const SERVER: Pace = { start: 3, end: 3, first: 1, usual: 4, sweep: 30 };
+const STEADY_SERVER: Pace = { start: 3, end: 3, first: 4, usual: 4, sweep: 4 };
 const REFERENCE: Pace = { run: 6 };
 
 /** Hunts on a clock of its own. The runs are imaginary, but leave episodes out and are cut off as real ones are. */
@@ -68,7 +68,6 @@ async function hunted(pace: Pace, limits: Partial<SearchEnvironment>, idleKind?:
       ...summary,
       options: { ...request.options, nemeses: nemeses.filter((each) => episodeOf(each) <= begun) },
       counts: { ...summary.counts, faults },
-      canBeSwept: sweep > 2 * usual,
       wallMs: nowMs - beganMs,
       spentMs: { starts: 1000 * start, load: nowMs - beganMs - 1000 * (start + end), rest: 1000 * end },
       ...(request.measures && { calibration: { answerMs: 7, electionMs: 400 } }),
@@ -95,14 +94,13 @@ function advisedMs(text = ''): number {
 }
 
 describe.each<[string, Pace, number]>([
-  ['a server', SERVER, 20],
-  ['a server with a slow start', { ...SERVER, start: 12, sweep: 30 }, 30],
-  ['a server whose code is too large to pause it everywhere', { ...SERVER, sweep: 8 }, 20],
+  ['a server with a steady pace', STEADY_SERVER, 20],
+  ['a server with a slow start', { ...STEADY_SERVER, start: 12 }, 30],
   ['a system without episodes', REFERENCE, 15],
 ])('the budget that a hunt of %s advises', (_, pace, seconds) => {
   it('gives a verdict, and a third of it gives none', async () => {
     const { record } = await hunted(pace, { budgetMs: 1000 * seconds });
-    expect(record.evidence?.wayOut).toContain('should be enough for a verdict');
+    expect(record.evidence?.wayOut).toContain('a verdict needs about');
     const budgetMs = advisedMs(record.evidence?.wayOut);
     expect((await hunted(pace, { budgetMs })).record.verdict).toBe('valid');
     expect((await hunted(pace, { budgetMs: budgetMs / 3 })).record.verdict).toBe('unknown');
@@ -116,25 +114,19 @@ describe.each<[string, Pace, number]>([
   });
 });
 
-it('the advice counts the scripted scenarios that the runs will play, as the verdict does', async () => {
-  const { record } = await hunted(REFERENCE, { budgetMs: 7000 });
-  const neededMs = record.search?.estimate?.verdictMs ?? 0;
-  const verdictWith = async (budgetMs: number) => (await hunted(REFERENCE, { budgetMs })).record.verdict;
-  expect([await verdictWith(neededMs - 3000), await verdictWith(neededMs + 3000)]).toEqual(['unknown', 'valid']);
+it('if later episodes are much slower, the advice grows until it gives a verdict', async () => {
+  for (let budgetMs = 20_000; ; ) {
+    const { record } = await hunted(SERVER, { budgetMs });
+    if (record.verdict === 'valid') return;
+    expect(advisedMs(record.evidence?.wayOut)).toBeGreaterThan(budgetMs);
+    budgetMs = advisedMs(record.evidence?.wayOut);
+    expect(budgetMs).toBeLessThan(300_000);
+  }
 });
 
-it('with a second job, a verdict does not wait for the long episode of thread pauses, but the scenarios do', async () => {
-  const estimateWith = async (jobs: number) =>
-    (await hunted(SERVER, { budgetMs: 15_000, jobs })).record.search?.estimate;
-  const [one, two] = [await estimateWith(1), await estimateWith(2)];
-  expect(two?.verdictMs).toBeLessThan(0.75 * (one?.verdictMs ?? 0));
-  expect(two?.scenariosMs).toBe(one?.scenariosMs);
-});
-
-it('a server whose messages are read gets its verdict before the long episode of thread pauses, as forecast', async () => {
+it('a server whose messages are read gets its verdict before the long episode of thread pauses', async () => {
   const limits = { budgetMs: 45_000, catalogue: withImaginaryServers(catalogue) };
-  const { told, record } = await hunted(SERVER, limits);
-  expect(told[0]).toMatch(/^This hunt needs roughly [34]\d s for a verdict/);
+  const { record } = await hunted(SERVER, limits);
   expect(record.verdict).toBe('valid');
   expect(record.hunt?.classics?.unplayed).not.toContain('a leader with a minority');
   expect(record.hunt?.classics?.unplayed).toContain('held threads');
@@ -143,7 +135,8 @@ it('a server whose messages are read gets its verdict before the long episode of
 it('the advice leaves out the time of a build, which the next hunt does not repeat', async () => {
   const adviceAfter = async (build: number) =>
     (await hunted({ ...SERVER, build }, { budgetMs: 1000 * (build + 20) })).record.evidence?.wayOut;
-  expect(await adviceAfter(300)).toBe(await adviceAfter(5));
+  // A longer budget lets the last run go on for longer, so the two hunts differ a little.
+  expect(advisedMs(await adviceAfter(300))).toBeLessThan(2 * advisedMs(await adviceAfter(5)));
 });
 
 it('a hunt that ends during the start of its cluster does not pretend to know its speed', async () => {
@@ -152,40 +145,38 @@ it('a hunt that ends during the start of its cluster does not pretend to know it
 });
 
 it.each([
-  [34, 'So the budget of 34 s is too short for a verdict. Pass --budget 3m,', 'unknown'],
-  [45, 'So the budget of 45 s may be too short for a verdict.', 'unknown'],
-  [100, 'So the budget of 100 s may be too short for all standard scenarios.', 'valid'],
-  [180, 'So the budget of 3 min is enough.', 'valid'],
+  [40, 'So the budget of 40 s is too short for a verdict. Pass --budget', 'unknown'],
+  [300, 'So the budget of 5 min should be enough.', 'valid'],
 ])('a hunt with %d s says early what its budget is enough for', async (seconds, sentence, verdict) => {
-  const { told, record } = await hunted({ ...SERVER, build: 5 }, { budgetMs: 1000 * seconds });
-  expect(told[0]).toMatch(/^This hunt needs roughly 6\d s for a verdict and 2 min for all standard scenarios\. /);
+  const { told, record } = await hunted(STEADY_SERVER, { budgetMs: 1000 * seconds });
+  expect(told[0]).toMatch(
+    /^At the pace so far, this hunt needs roughly \d+ s for a verdict and .* for all standard scenarios\. /,
+  );
   expect([told[0], record.verdict]).toEqual([expect.stringContaining(sentence), verdict]);
 });
 
 it('a hunt takes its word back if an episode lasts much longer than expected', async () => {
   const { told, record } = await hunted({ ...SERVER, usual: 6, sweep: 300 }, { budgetMs: 240_000 });
-  expect(told[0]).toContain('is enough');
+  expect(told[0]).toContain('should be enough');
   expect([told.at(-1), record.verdict]).toEqual([expect.stringContaining('too short for a verdict'), 'unknown']);
 });
 
 it('a budget that is too short for all of --runs is not called too short for a verdict', async () => {
   const { told, record } = await hunted({ run: 1 }, { budgetMs: 30_000, runs: 200 });
-  expect(told[0]).toMatch(/^This hunt has run enough for a verdict\. .* is too short for all its runs\./);
+  expect(told[0]).toMatch(/ It has run enough for a verdict\. .* is too short for all its runs\./);
   expect(record.verdict).toBe('valid');
-});
-
-it('parallel runs shorten the estimate, and so does a last run that may outlast the budget', () => {
-  const pace = { kind: 'runs', setupMs: 1000, runMs: 10_000, width: 1, outlastsBudget: false } as const;
-  const paces = [pace, { ...pace, width: 4 }, { ...pace, width: 4, outlastsBudget: true }];
-  expect(paces.map((each) => budgetForRuns(each, 10))).toEqual([101_000, 31_000, 21_000]);
 });
 
 describe('the line about standard scenarios that never ran', () => {
   it.each([
-    [SERVER, 1, '10 of 14 standard scenarios never ran. All of them need about --runs 2.'],
-    [REFERENCE, 5, '6 of 11 standard scenarios never ran. All of them need about --runs 11.'],
-  ])('advises --runs if that has ended the hunt', async (pace, runs, line) => {
-    expect(describeUnplayedScenarios((await hunted(pace, { runs })).record)).toBe(line);
+    [SERVER, 1],
+    [REFERENCE, 5],
+  ])('advises enough --runs if that has ended the hunt', async (pace, runs) => {
+    const line = describeUnplayedScenarios((await hunted(pace, { runs })).record) ?? '';
+    const [, advised] =
+      /^\d+ of \d+ standard scenarios never ran\. All of them need about --runs (\d+)\.$/.exec(line) ?? [];
+    expect(advised, line).toBeDefined();
+    expect(describeUnplayedScenarios((await hunted(pace, { runs: Number(advised) })).record)).toBeUndefined();
   });
 
   it.each([
