@@ -27,6 +27,7 @@ import {
   occurredTonight,
 } from './entries.js';
 import { canProveFix } from './rates.js';
+import { nightAfter, nightsUntilShrinking } from './unfinished.js';
 
 type Tonight = Pick<BugsState, 'at' | 'commit' | 'replays' | 'occurrences' | 'listed'>;
 
@@ -40,7 +41,7 @@ export function bugsAfterNight(
   const { entries, unexplained } = groupByBug(bugs, tonight, now);
   for (const entry of [...entries]) entries.push(...splitOff(entry, entries));
   const news = entries.map((entry) => {
-    const notes = notesOf(entry);
+    const notes = notesOf(entry, nightAfter(nights.filter(({ at }) => at !== now.at)));
     const mayHaveRecurred = symptomsOf(entry.bug).some(
       (symptom) =>
         [...unexplained, ...entry.assumed].some((each) => mayMatchSymptom(each, symptom)) ||
@@ -163,12 +164,13 @@ function newsOf(entry: BugOfNight, notes: string[]): BugUpdate {
   return { ...bug, schedules, reason, verdict, notes, runId: shown?.runId };
 }
 
-function notesOf(entry: BugOfNight): string[] {
+function notesOf(entry: BugOfNight, night: number): string[] {
   const { bug, replays, found, assumed, isNew } = entry;
   const tries = replays.reduce((sum, replay) => sum + replay.tries, 0);
   const unshrunk = [...found, ...assumed].reduce((sum, { runs }) => sum + runs, -found.length);
   const isClean = !isNew && !replays.some(({ conclusion }) => conclusion === 'occurs');
   const reasons = [...new Set(replays.flatMap(({ why, tries: own }) => (own > 0 && why) || []))];
+  const waits = Math.min(...bug.schedules.map((each) => nightsUntilShrinking(each, night)));
   return [
     isClean &&
       (tries > 0
@@ -187,7 +189,7 @@ function notesOf(entry: BugOfNight): string[] {
       `The campaign did not shrink ${count(unshrunk, 'other violation')} that looked like this bug (one run can have several violations).`,
     occurredTonight(entry) &&
       bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
-      'This bug is not shrunk yet. The next campaign tries again to shrink it.',
+      `This bug is not shrunk yet. Shrinking goes on from its smallest schedule ${waits > 1 ? `${waits} campaigns from now` : 'in the next campaign'}.`,
     occurredTonight(entry) &&
       !bug.schedules.some(canProveFix) &&
       'The bug reproduces too rarely with other timings, so replays cannot yet show that it is fixed.',

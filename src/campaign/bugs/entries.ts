@@ -41,8 +41,8 @@ export function groupByBug(
     const own = bug.schedules.flatMap((schedule) => {
       const replay = replays.find(({ file }) => file === schedule.file);
       if (!replay) return [];
-      const { rate, clean, failedOn, hiddenBy } = replay;
-      Object.assign(schedule, { rate, clean, failedOn, hiddenBy });
+      const { rate, clean, failedOn, hiddenBy, resumed } = replay;
+      Object.assign(schedule, { rate, clean, failedOn, hiddenBy }, resumed && { resumed });
       // The runs of a campaign know an accepted bug by its stored name.
       if (replay.renamed && !acceptanceReasonOf(bug))
         schedule.shows = { ...schedule.shows, place: undefined, ...replay.renamed };
@@ -60,7 +60,7 @@ export function groupByBug(
     );
     const owner = ownerOf(occurrence, schedule, entries, accepted);
     if (owner) {
-      add(schedule, owner);
+      if (!replaceLonger(schedule, occurrence, owner)) add(schedule, owner);
       owner.found.push(occurrence);
     } else {
       const bug = { name: newBugName(schedule, entries), firstSeen: now, lastSeen: now, schedules: [schedule] };
@@ -170,6 +170,15 @@ function ownerOf(
     failing.find(cameWith) ??
     entries.filter(mayBeBack).find(isSame)
   );
+}
+
+/** Puts a schedule that is smaller, but still not shrunk, in the place of the one that it came from. False for any other. */
+function replaceLonger(schedule: BugSchedule, { tryOf }: Occurrence, { bug }: BugOfNight): boolean {
+  const longer = bug.schedules.find(({ file }) => file === tryOf);
+  if (!schedule.resumed || !longer) return false;
+  learn(schedule, longer);
+  bug.schedules[bug.schedules.indexOf(longer)] = schedule;
+  return true;
 }
 
 /** Keeps the schedule if it is of a new kind, or if those of its kind are weak. Otherwise the entry only learns its symptoms. */

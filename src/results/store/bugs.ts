@@ -36,6 +36,8 @@ const countsSchema = z.object({
   failedOn: setupSchema.optional(),
   /** Present if it has stopped failing while the program was still the same. */
   hiddenBy: z.enum(['configuration', 'assay', 'unseen']).optional(),
+  /** For one that is not shrunk: how often later nights have tried to finish that, and the number of the last such night. */
+  resumed: z.object({ times: natural, night: natural }).optional(),
 });
 
 const toldSchema = z.object({ headline: z.string(), story: z.array(z.string()) });

@@ -20,6 +20,7 @@ import { bugsAfterNight } from '../../bugs/after-night.js';
 import { BugShrinkBacklog } from '../../bugs/bug-backlog.js';
 import { currentCommit } from '../../bugs/git.js';
 import { ScheduleReplay } from '../../bugs/replay-schedule.js';
+import { isDueForShrinking, nightAfter } from '../../bugs/unfinished.js';
 import { givenOptionsOf, scheduleWithOptions } from '../../changed/given-options.js';
 import type { BugsToPlay } from '../../runs/environment.js';
 import type { Pool } from '../../runs/pool/run-pool.js';
@@ -156,7 +157,7 @@ export class BugFolderLedger implements RunLedger {
   }
 
   private night(): number {
-    return (this.state.nights.at(-1)?.number ?? 0) + 1;
+    return nightAfter(this.state.nights);
   }
 
   private replayOf(bug: Bug, schedule: BugSchedule, leftMs: () => number) {
@@ -192,7 +193,7 @@ export class BugFolderLedger implements RunLedger {
       const { conclusion, renamed = [] } = replay.result;
       const isOwn = ({ failure }: Occurrence) =>
         conclusion === 'occurs' && [symptomsOf(bug), renamed].flat().some((own) => matches(own, failure, 'no-worse'));
-      const shrinksAgain = schedule.isUnshrunk && this.queue;
+      const shrinksAgain = isDueForShrinking(schedule, this.night()) && this.queue;
       for (const { occurrences = [], runId } of invalid)
         this.add(
           occurrences
