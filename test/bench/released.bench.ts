@@ -6,7 +6,15 @@ import { type Bug, loadBugs } from './released/bug.js';
 import { type MeasuredCampaign, measureCampaign } from './released/campaign.js';
 import { type Choice, choose, USAGE } from './released/choice.js';
 import { SET_ASIDE } from './released/lot.js';
-import { describeScore, describeTotal, episodesOf, type Score, scoreOf, tableOfSources } from './released/score.js';
+import {
+  describeMean,
+  describeScore,
+  describeTotal,
+  episodesOf,
+  type Score,
+  scoreOf,
+  tableOfSources,
+} from './released/score.js';
 import { flawOf } from './released/show.js';
 
 /** Measures how soon default campaigns report [bugs that production systems have released](released/README.md). */
@@ -23,17 +31,19 @@ export default async function released(args: readonly string[]): Promise<void> {
     return;
   }
   console.log(`Results: ${results}`);
-  if (choice.mode === 'show') return show(choice, results);
+  if (choice.mode === 'show') return show(choice, all, results);
 
   const rows = await measure(choice.mode, choice, results);
   const groups = groupBy([...rows], ([name]) => (SET_ASIDE.includes(name) ? 'Bugs set aside' : 'Bugs open to tuning'));
   for (const [title, group] of groups) console.log(`${title}: ${describeTotal(group.map(([, scores]) => scores))}.`);
+  if (rows.size > 0) console.log(describeMean([...rows.values()]));
 }
 
-async function show({ bugs, checkout }: Choice, results: string): Promise<void> {
-  for (const bug of bugs) {
-    const flaw = await flawOf(bug, checkout, results);
-    console.log(`${bug.name.padEnd(20)}${flaw ?? `shown on ${bug.bad}, valid on ${bug.fixed}`}`);
+async function show(choice: Choice, all: readonly Bug[], results: string): Promise<void> {
+  for (const bug of choice.bugs) {
+    const flaw = await flawOf(bug, all, choice, results);
+    const fixed = choice.isKept ? '' : `, valid on ${bug.fixed}`;
+    console.log(`${bug.name.padEnd(20)}${flaw ?? `shown on ${bug.bad} with only its own evidence${fixed}`}`);
     if (flaw) process.exitCode = 1;
   }
 }

@@ -5,7 +5,7 @@ import { WORKING_TREE } from '../measure-program.js';
 import type { Bug } from './bug.js';
 
 export const USAGE = `usage: npm run bench -- released [hunt | certify | show] [--systems NAME,…] [--bugs NAME,…] [--with-set-aside] [--until-found]
-                                 [--seeds 1,2,3] [--minutes 4] [--without SOURCE] [--assay CHECKOUT] [--results FOLDER]`;
+                                 [--seeds 1,2,3] [--minutes 4] [--without SOURCE] [--assay CHECKOUT] [--results FOLDER] [--kept]`;
 
 const MODES = ['hunt', 'certify', 'show'] as const;
 const IN_JAVA = ['zookeeper', 'ratis'];
@@ -18,6 +18,8 @@ export interface Choice {
   readonly without: string | undefined;
   /** Whether a campaign ends once it has reported all chosen bugs of its release. */
   readonly untilFound: boolean;
+  /** Whether `show` plays nothing, and judges the runs of the bad releases that it has kept. */
+  readonly isKept: boolean;
   /** The built checkout whose CLI is measured. */
   readonly checkout: string;
   readonly results: string | undefined;
@@ -40,6 +42,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
       assay: text,
       results: text,
       'with-set-aside': { type: 'boolean' },
+      kept: { type: 'boolean' },
       'until-found': { type: 'boolean' },
     },
   });
@@ -47,6 +50,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
   const mode = MODES.find((each) => each === named);
   if (!mode) throw new Error(`There is no mode "${named}". ${didYouMean(named, MODES)}`);
   if (values.without !== undefined && mode !== 'hunt') throw new Error('--without is only for hunts.');
+  if (values.kept && mode !== 'show') throw new Error('--kept is only for show.');
 
   const seeds = values.seeds ?? (mode === 'hunt' ? '1,2,3' : '1');
   if (!/^\d+(,\d+)*$/.test(seeds)) throw new Error(`--seeds takes whole numbers such as 1,2,3, not "${seeds}".`);
@@ -66,6 +70,7 @@ export function choose(args: readonly string[], all: readonly Bug[], setAside: r
     seeds: [...new Set(seeds.split(',').map(Number))],
     without: values.without,
     untilFound: values['until-found'] ?? false,
+    isKept: values.kept ?? false,
     checkout: resolve(values.assay ?? WORKING_TREE),
     results: values.results && resolve(values.results),
     limitS: (system) => 60 * (minutes ?? usualMinutes) * (IN_JAVA.includes(system) ? 2 : 1),

@@ -1,4 +1,5 @@
 import { isLogLineSign, signOfFunction } from '../../../src/campaign/unusual/signs.js';
+import { count } from '../../../src/core/kernel/count.js';
 import { groupBy } from '../../../src/core/kernel/maps.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import type { SourceTally } from '../../../src/results/store/sources.js';
@@ -66,4 +67,13 @@ export function describeTotal(rows: readonly (readonly Score[])[]): string {
   const bugs = rows.filter((scores) => scores.some(isReported)).length;
   const all = rows.flat();
   return `${bugs} of ${rows.length} reported with some seed, and ${all.filter(isReported).length} of ${all.length} pairs of a bug and a seed`;
+}
+
+/** "Mean over 3 seeds: 12.3 of 28 bugs reported (11, 14, 12)." See {@link describeTotal} for `rows`. */
+export function describeMean(rows: readonly (readonly Score[])[]): string {
+  const counts = (rows[0] ?? []).map(
+    (_, seed) => rows.filter((scores) => scores[seed]?.reportedS !== undefined).length,
+  );
+  const mean = counts.reduce((sum, each) => sum + each, 0) / counts.length;
+  return `Mean over ${count(counts.length, 'seed')}: ${mean.toFixed(1)} of ${count(rows.length, 'bug')} reported (${counts.join(', ')}).`;
 }

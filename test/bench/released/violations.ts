@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
-import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
+import { type CompletionEvent, type FaultEvent, isOperation, type RunEvent } from '../../../src/core/history/events.js';
+import { Timeline } from '../../../src/core/history/timeline.js';
 import { nodeIdsOfRun } from '../../../src/core/kernel/ids.js';
+import { groupBy } from '../../../src/core/kernel/maps.js';
 import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { timedLines } from '../../../src/results/report/run-view/node-logs.js';
 import type { LogLine } from '../../../src/results/report/run-view/run-view.js';
@@ -13,10 +15,17 @@ import { provenAtUs } from '../../../src/results/verdict/findings.js';
 export interface Violation {
   /** Such as `stale-read` or `crash`. */
   readonly rule: string;
-  /** Its title, code location, story and circumstances, one on each line. */
+  /** Its title, code location, story and circumstances, one on each line, without the places at which faults were aimed. */
   readonly text: string;
   readonly nodes: readonly string[];
   readonly fromUs: number;
+  readonly provenUs: number;
+  /** The operations that make it up, as far as they have ended. */
+  readonly operations: readonly (CompletionEvent & { readonly invokeUs: number })[];
+  /** The files that its node read after a power failure had undone a rename to them. */
+  readonly staleFiles: readonly string[];
+  /** The run's other violations. */
+  readonly others: readonly Pick<Violation, 'rule' | 'text' | 'nodes' | 'fromUs'>[];
   readonly options: RunOptions;
   /** The history until it was proven. */
   readonly events: readonly RunEvent[];
@@ -44,6 +53,23 @@ export function wasLogged(
   return by.some((own) => pattern.test(recent.flatMap(({ node, text }) => (node === own ? text : [])).join('\n')));
 }
 
+/** Where and when each match of the pattern ends in one node's log. It may span lines. */
+export function whenLogged({ lines }: Pick<Violation, 'lines'>, pattern: RegExp): LogLine[] {
+  return [...groupBy(lines, ({ node }) => node).values()].flatMap((own) => {
+    const log = own.map(({ text }) => text).join('\n');
+    return [...log.matchAll(new RegExp(pattern, `${pattern.flags}g`))].flatMap(
+      ({ 0: text, index }) => own[log.slice(0, index + text.length).split('\n').length - 1] ?? [],
+    );
+  });
+}
+
+/** The faults that had begun by the violation, each from its injection to its heal. */
+export function timelineOf({ faults }: Pick<Violation, 'faults'>): Timeline {
+  const timeline = new Timeline();
+  for (const event of faults) timeline.observe(event);
+  return timeline;
+}
+
 /** Warnings and excused findings are not among them. */
 export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
   const { checks, options } = await folder.readRecord();
@@ -56,16 +82,28 @@ export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
   for (const node of nodeIdsOfRun(options).filter((each) => existsSync(folder.file(`nodes/${each}.log`))))
     for await (const line of timedLines(folder.path, node)) lines.push(line);
   lines.sort((left, right) => left.timeUs - right.timeUs);
-  return found.map((anomaly) => {
+  const all = found.map((anomaly) => {
     const { kind: rule, title, place = [], story, circumstances = {}, nodes = [], fromUs = 0 } = anomaly;
+    const { places: _, ...told } = circumstances;
     // Some stalls are dated at their beginning, but only the wait proves them.
     const provenUs = Math.max(provenAtUs(anomaly), anomaly.waited?.toUs ?? 0);
     const isEarlier = ({ timeUs }: { readonly timeUs: number }): boolean => timeUs <= provenUs;
-    const text = [title, place, story, ...Object.values(circumstances)].flat().join('\n');
+    // A thread that was paused in a function must not be taken for a crash in it.
+    const text = [title, place, story, ...Object.values(told)]
+      .flat()
+      .join('\n')
+      .replaceAll(/ enters `[^`\n]*`?/g, '');
+    const operations = anomaly.operations.flatMap(({ process, invokeUs }) => {
+      const own = history.filter(isOperation).filter((each) => each.process === process && each.timeUs >= invokeUs);
+      const end = own[own.findIndex(({ kind }) => kind === 'invoke') + 1];
+      return end && end.kind !== 'invoke' ? [{ ...end, invokeUs }] : [];
+    });
     const events = history.filter(isEarlier);
     const faults = history
       .filter((event) => event.kind === 'fault')
       .filter(({ timeUs, beganUs = timeUs }) => beganUs <= provenUs);
-    return { rule, text, nodes, fromUs, options, events, faults, lines: lines.filter(isEarlier) };
+    const before = { events, faults, lines: lines.filter(isEarlier) };
+    return { rule, text, nodes, fromUs, provenUs, operations, staleFiles: told.staleFiles ?? [], options, ...before };
   });
+  return all.map((own) => ({ ...own, others: all.filter((each) => each !== own) }));
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -10,8 +10,16 @@ import { sumOfSources } from '../../../src/results/store/sources.js';
 import { allShown } from '../../bench/released/all-shown.js';
 import type { Bug } from '../../bench/released/bug.js';
 import { choose } from '../../bench/released/choice.js';
-import { describeTotal, episodesOf, scoreOf, tableOfSources, triggersIn } from '../../bench/released/score.js';
-import { wasLogged } from '../../bench/released/violations.js';
+import {
+  describeMean,
+  describeTotal,
+  episodesOf,
+  scoreOf,
+  tableOfSources,
+  triggersIn,
+} from '../../bench/released/score.js';
+import { flawOf } from '../../bench/released/show.js';
+import { violationsIn, wasLogged, whenLogged } from '../../bench/released/violations.js';
 import { quickAssay } from '../../support/quick-assay.js';
 
 function bug(name: string, isShownBy: Bug['isShownBy'] = () => true): Bug {
@@ -68,6 +76,22 @@ describe('the score of a released bug', () => {
       ]),
     ).toMatch(/^1 of 2 .* 1 of 4 /);
     expect([await allShown([shown])(run), await allShown([shown, other])(run)]).toEqual([true, false]);
+
+    cpSync(join(folder, 'results'), join(folder, 'show-a-1-1.0.0', 'results'), { recursive: true });
+    const flawAmong = (...all: Bug[]) => flawOf(shown, all, { checkout: '', isKept: true }, folder);
+    expect(await flawAmong(shown, other, bug('b-1'))).toBeUndefined();
+    expect(await flawAmong(shown, bug('a-3'))).toContain('also has the evidence of a-3');
+    expect(await flawOf(other, [], { checkout: '', isKept: true }, folder)).toContain('not shown');
+    const [first] = await violationsIn(run);
+    expect(first?.operations.at(-1)).toMatchObject({ kind: 'ok', f: 'read', node: expect.any(String) });
+  });
+
+  it('has a mean over the seeds', () => {
+    const rows = [
+      [1, undefined, 0],
+      [2, undefined, undefined],
+    ].map((times) => times.map((reportedS) => ({ reportedS, triggers: undefined })));
+    expect(describeMean(rows)).toBe('Mean over 3 seeds: 1.0 of 2 bugs reported (2, 0, 1).');
   });
 
   it("looks for evidence in one node's recent lines", () => {
@@ -79,6 +103,7 @@ describe('the score of a released bug', () => {
     }));
     const violation = { lines, fromUs: 3e6 };
     expect(wasLogged(violation, /open.*copy/s)).toBe(true);
+    expect(whenLogged(violation, /open.*copy/s)).toEqual([lines[2]]);
     expect(wasLogged(violation, /open.*close/s)).toBe(false);
     expect(wasLogged(violation, /open/, { by: ['n2'] })).toBe(false);
     expect(wasLogged(violation, /open/, { withinS: 2 })).toBe(false);

@@ -1,6 +1,6 @@
 import type { BugDescription } from '../bug.js';
-import { wasLogged } from '../violations.js';
-import { isWrongData } from './symptoms.js';
+import { whenLogged } from '../violations.js';
+import { agreedUs, isWrongData, suspectsOf } from './symptoms.js';
 
 /**
  * A defragmentation of the old database overwrites the snapshot that is being installed. A restart then loses writes.
@@ -14,8 +14,8 @@ export default {
   wasKnown: true,
   isShownBy: (violation) =>
     isWrongData(violation) &&
-    wasLogged(
+    whenLogged(
       violation,
-      /"applying snapshot"((?!closed old backend|starting an etcd server).)*finished defragmenting/s,
-    ),
+      /"applying snapshot"((?!closed old backend|starting an etcd server).)*?finished defragmenting/s,
+    ).some(({ node, timeUs }) => suspectsOf(violation).includes(node) && timeUs >= agreedUs(violation)),
 } satisfies BugDescription;

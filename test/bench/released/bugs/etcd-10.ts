@@ -1,4 +1,5 @@
 import type { BugDescription } from '../bug.js';
+import { followsWrongState } from './symptoms.js';
 
 /** A watch from a revision that a lagging server has not reached gets earlier notifications or events. */
 export default {
@@ -13,6 +14,6 @@ export default {
     const startsLater = events.some(
       (event) => event.kind === 'invoke' && event.timeUs === fromUs && Object(event.value).from > notified,
     );
-    return rule === 'old-event' || (rule === 'old-progress' && startsLater);
+    return (rule === 'old-event' || (rule === 'old-progress' && startsLater)) && !followsWrongState(violation);
   },
 } satisfies BugDescription;

@@ -12,5 +12,9 @@ export default {
   source: 'https://github.com/etcd-io/etcd/pull/13541',
   aimed: `--seed 1 --workload watch:compactions=0,restarts=0.8,watches=0.4 --defragment often --rate 20 --time-limit 10s
     --nemesis stall:at=kvsToEvents,duration=1s,interval=300ms`,
-  isShownBy: ({ rule, text }) => /^(unexpected-exit|panic)$/.test(rule) && /mvcc\.kvsToEvents[:(+]/.test(text),
+  isShownBy({ rule, text }) {
+    // A fatal error lists the stacks of the other goroutines too.
+    const ownStack = text.split(/\ngoroutine \d+ /, 2).join('\n');
+    return /^(unexpected-exit|panic)$/.test(rule) && /mvcc\.kvsToEvents[:(+]/.test(ownStack);
+  },
 } satisfies BugDescription;

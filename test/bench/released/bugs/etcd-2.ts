@@ -9,7 +9,16 @@ export default {
   fixed: '3.7.4',
   firstFixed: '3.5.5',
   source: 'https://github.com/etcd-io/etcd/pull/14424',
-  isShownBy: (violation) =>
-    isWrongData(violation) &&
-    crashesIn(violation).some(({ situation, atUs }) => situation === 'sole voter' && atUs >= violation.fromUs),
+  isShownBy(violation) {
+    const { operations, fromUs } = violation;
+    // Only a fault that holds the log back can keep a write out of it for long.
+    const followsAnswer = (atUs: number): boolean =>
+      operations.length === 0 || operations.some(({ timeUs }) => timeUs <= atUs && atUs <= timeUs + 20e6);
+    return (
+      isWrongData(violation) &&
+      crashesIn(violation).some(
+        ({ situation, atUs }) => situation === 'sole voter' && atUs >= fromUs && followsAnswer(atUs),
+      )
+    );
+  },
 } satisfies BugDescription;

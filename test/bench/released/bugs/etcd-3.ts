@@ -11,5 +11,5 @@ export default {
   trigger: { line: /failed to defragment/ },
   isShownBy: (violation) =>
     /bbolt\.Tx\.\w+: invalid memory address/.test(violation.text) &&
-    wasLogged(violation, /failed to defragment/, { by: violation.nodes }),
+    wasLogged(violation, /failed to defragment(?!.*starting an etcd server)/s, { by: violation.nodes }),
 } satisfies BugDescription;

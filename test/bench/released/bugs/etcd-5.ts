@@ -1,6 +1,5 @@
 import type { BugDescription } from '../bug.js';
-import { crashesIn } from './etcd-evidence.js';
-import { isWrongData } from './symptoms.js';
+import { harmfulSituationOf } from './etcd-evidence.js';
 
 /**
  * The database can be committed with an entry's index, but without its changes. After a crash, the server skips that
@@ -12,6 +11,5 @@ export default {
   fixed: '3.7.4',
   firstFixed: '3.5.3',
   source: 'https://github.com/etcd-io/etcd/pull/13908',
-  isShownBy: (violation) =>
-    isWrongData(violation) && crashesIn(violation).findLast(({ situation }) => situation)?.situation === 'paused apply',
+  isShownBy: (violation) => harmfulSituationOf(violation) === 'paused apply',
 } satisfies BugDescription;

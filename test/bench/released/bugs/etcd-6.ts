@@ -1,6 +1,5 @@
 import type { BugDescription } from '../bug.js';
-import { crashesIn } from './etcd-evidence.js';
-import { isWrongData } from './symptoms.js';
+import { harmfulSituationOf } from './etcd-evidence.js';
 
 /** A defragmentation commits changes without their index. After a crash, the server applies those entries twice. */
 export default {
@@ -10,7 +9,5 @@ export default {
   firstFixed: '3.5.6',
   source: 'https://github.com/etcd-io/etcd/pull/14733',
   trigger: { line: /found orphaned defragmentation file/ },
-  isShownBy: (violation) =>
-    isWrongData(violation) &&
-    crashesIn(violation).findLast(({ situation }) => situation)?.situation === 'defragmentation',
+  isShownBy: (violation) => harmfulSituationOf(violation) === 'defragmentation',
 } satisfies BugDescription;

@@ -1,5 +1,6 @@
 import type { BugDescription } from '../bug.js';
 import { wasLogged } from '../violations.js';
+import { followsWrongState } from './symptoms.js';
 
 /** A watch that is open while its server installs a snapshot receives old events again. */
 export default {
@@ -10,5 +11,6 @@ export default {
   source: 'https://github.com/etcd-io/etcd/pull/15515',
   isShownBy: (violation) =>
     /^(repeated-event|event-order)$/.test(violation.rule) &&
+    !followsWrongState(violation) &&
     wasLogged(violation, /restored mvcc store/, { by: violation.nodes, withinS: 0 }),
 } satisfies BugDescription;

@@ -1,6 +1,6 @@
 import { beganUsOf } from '../../../../src/core/history/events.js';
-import { Timeline } from '../../../../src/core/history/timeline.js';
-import type { Violation } from '../violations.js';
+import { timelineOf, type Violation } from '../violations.js';
+import { agreedUs, hasDamagedDisk, isWrongData, suspectsOf } from './symptoms.js';
 
 /** A watcher missed a deletion in the very revision up to which the history was compacted. */
 export const LOST_TOMBSTONE =
@@ -8,6 +8,7 @@ export const LOST_TOMBSTONE =
 
 /** What a server had been doing when it was killed or lost power. One release loses data in each of these situations. */
 interface Crash {
+  readonly node: string;
   readonly atUs: number;
   readonly situation: 'snapshot' | 'defragmentation' | 'sole voter' | 'paused apply' | undefined;
 }
@@ -15,9 +16,9 @@ interface Crash {
 /** Functions between setting the consistent index and writing an entry's changes, or that commit the database. */
 const OF_APPLYING = /[aA]ppl(y|ier)|Unmarshal|mvcc[./]|cindex\.|auth\.|wait\.|traceutil\./;
 
-export function crashesIn({ faults, lines }: Violation): Crash[] {
-  const timeline = new Timeline();
-  for (const event of faults) timeline.observe(event);
+export function crashesIn(violation: Violation): Crash[] {
+  const { lines } = violation;
+  const timeline = timelineOf(violation);
   const situationOf = (node: string, atUs: number): Crash['situation'] => {
     const last = (words: string) =>
       lines.findLast((line) => line.node === node && line.timeUs <= atUs && line.text.includes(words));
@@ -32,7 +33,17 @@ export function crashesIn({ faults, lines }: Violation): Crash[] {
   return timeline.spans.flatMap(({ fault, inject }) => {
     const atUs = beganUsOf(inject);
     return fault.kind === 'kill' || fault.kind === 'power'
-      ? fault.nodes.map((node) => ({ atUs, situation: situationOf(node, atUs) }))
+      ? fault.nodes.map((node) => ({ node, atUs, situation: situationOf(node, atUs) }))
       : [];
   });
+}
+
+/** The situation of the crash that has most likely left a node with this wrong data. Undefined if there is none. */
+export function harmfulSituationOf(violation: Violation): Crash['situation'] {
+  if (!isWrongData(violation) || hasDamagedDisk(violation)) return undefined;
+  const suspects = suspectsOf(violation);
+  const own = crashesIn(violation).filter(({ node, atUs }) => suspects.includes(node) && atUs >= agreedUs(violation));
+  // Every release loses data if a power failure undoes the rename of an installed snapshot.
+  if (violation.staleFiles.length > 0 && own.some(({ situation }) => situation === 'snapshot')) return 'snapshot';
+  return own.findLast(({ situation }) => situation)?.situation;
 }

@@ -9,10 +9,13 @@ export default {
   firstFixed: '1.2.0',
   source: 'https://github.com/hashicorp/raft/pull/390',
   isShownBy(violation) {
-    const { lines, fromUs } = violation;
+    const { lines, fromUs, provenUs } = violation;
     const hangs = (node: string): boolean => {
       const last = lines.findLast((line) => line.node === node && /Shutdown|initial configuration/.test(line.text));
-      return last !== undefined && fromUs > last.timeUs && last.text.includes('calling Shutdown');
+      // Any shutdown takes a moment.
+      return (
+        last !== undefined && Math.min(fromUs, provenUs - 3e6) > last.timeUs && last.text.includes('calling Shutdown')
+      );
     };
     return (
       isStall(violation) &&

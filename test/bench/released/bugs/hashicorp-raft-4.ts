@@ -1,4 +1,7 @@
+import { onlyReads } from '../../../../src/core/history/only-reads.js';
+import type { FaultKind } from '../../../../src/core/ports/faults.js';
 import type { BugDescription } from '../bug.js';
+import { timelineOf, type Violation } from '../violations.js';
 import { isWrongData } from './symptoms.js';
 
 /**
@@ -12,19 +15,18 @@ export default {
   firstFixed: '1.1.1',
   source: 'https://github.com/hashicorp/raft/pull/308',
   isShownBy(violation) {
-    const { options, faults, fromUs } = violation;
-    const met = faults.filter(
-      ({ id }) => !faults.some((heal) => heal.id === id && heal.phase === 'heal' && heal.timeUs < fromUs),
-    );
-    const has = (kind: string): boolean => met.some(({ fault }) => fault.kind === kind);
-    // With a pause or a slow clock, later releases serve such reads too.
-    const isLeaseSound = !has('pause') && !has('clock-rate');
+    const timeline = timelineOf(violation);
+    const isAtCutOffLeader = ({ invokeUs, timeUs }: Violation['operations'][number]): boolean => {
+      const has = (kind: FaultKind, withinUs: number): boolean =>
+        timeline.had({ kind, fromUs: invokeUs - withinUs, toUs: timeUs });
+      // With a pause or a slow clock, later releases serve such reads too.
+      const isLeaseSound = !has('pause', 2e6) && !has('clock-rate', 5e6);
+      return has('remove-member', 2e6) && has('cut', 2e6) && isLeaseSound;
+    };
     return (
       isWrongData(violation) &&
-      options.systemOptions.reads === 'verify-leader' &&
-      has('remove-member') &&
-      has('cut') &&
-      isLeaseSound
+      violation.options.systemOptions.reads === 'verify-leader' &&
+      violation.operations.filter(onlyReads).some(isAtCutOffLeader)
     );
   },
 } satisfies BugDescription;

@@ -1,5 +1,5 @@
 import type { BugDescription } from '../bug.js';
-import { wasLogged } from '../violations.js';
+import { whenLogged } from '../violations.js';
 import { isStall, isWrongData } from './symptoms.js';
 
 /**
@@ -13,11 +13,14 @@ export default {
   firstFixed: '2.12.9',
   source: 'https://github.com/nats-io/nats-server/commit/1566537c1',
   trigger: { line: /Snapshot corrupt too short/ },
-  isShownBy: (violation) =>
-    (isStall(violation) || isWrongData(violation)) &&
-    wasLogged(
-      violation,
-      /Removing old snapshot.*\n.*Snapshot corrupt, too short/,
-      violation.rule === 'left-behind' ? { by: violation.nodes } : {},
-    ),
+  isShownBy(violation) {
+    const { rule, nodes, events, fromUs } = violation;
+    const losses = whenLogged(violation, /Removing old snapshot.*\n.*Snapshot corrupt, too short/);
+    if (rule === 'left-behind' || rule === 'replicas-differ') return losses.some(({ node }) => nodes.includes(node));
+    // The others cover for one such server, unless a fault takes them away.
+    const servedUs = Math.min(fromUs, events.findLast(({ kind }) => kind === 'ok')?.timeUs ?? 0);
+    const isCause =
+      new Set(losses.map(({ node }) => node)).size > 1 || losses.some(({ timeUs }) => timeUs >= servedUs - 60e6);
+    return (isStall(violation) || isWrongData(violation)) && isCause;
+  },
 } satisfies BugDescription;

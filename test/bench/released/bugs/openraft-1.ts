@@ -1,16 +1,21 @@
 import type { BugDescription } from '../bug.js';
-import type { Violation } from '../violations.js';
+import { timelineOf, type Violation } from '../violations.js';
 import { isStall, isWrongData } from './symptoms.js';
 
 /** Whether half of the nodes lacked an entry after its commit, or another entry was applied in its place. */
-function hasCommitWithoutQuorum({ events, options }: Violation): boolean {
+function hasCommitWithoutQuorum(violation: Violation): boolean {
+  const { events, options, fromUs } = violation;
+  const timeline = timelineOf(violation);
   const reports = events.filter((event) => event.kind === 'status');
   const states = reports.flatMap(({ status }) => status.applied ?? []);
   const digests = new Map(states.map(({ index, digest }) => [index, digest]));
   if (states.some(({ index, digest }) => digests.get(index) !== digest)) return true;
+  // A node that was removed rightly lacks entries.
+  const ofMembers = reports.filter(({ node, timeUs }) => !timeline.had({ node, kind: 'remove-member', toUs: timeUs }));
   return reports.some(({ timeUs, status: { commitIndex = 0 } }) => {
+    if (timeUs < fromUs - 120e6) return false;
     // The answers to one poll arrive in any order.
-    const lacking = reports.filter(
+    const lacking = ofMembers.filter(
       (each) => each.timeUs > timeUs + 50_000 && (each.status.lastIndex ?? commitIndex) < commitIndex,
     );
     return 2 * new Set(lacking.map(({ node }) => node)).size >= options.nodes;
@@ -30,6 +35,8 @@ export default {
   wasKnown: true,
   isShownBy: (violation) =>
     violation.options.nodes >= 6 &&
+    // Nodes that disagree on the members also commit without a quorum.
+    !violation.others.some(({ rule, fromUs }) => rule === 'members-differ' && fromUs <= violation.provenUs) &&
     // The nodes' messages show the commit itself, before any client is hurt.
     (violation.rule === 'CommitQuorum' ||
       ((isWrongData(violation) || isStall(violation) || /panic|exit/.test(violation.rule)) &&

@@ -1,4 +1,5 @@
 import type { BugDescription } from '../bug.js';
+import { timelineOf } from '../violations.js';
 import { isStall, wasStillLogged } from './symptoms.js';
 
 /**
@@ -12,17 +13,27 @@ export default {
   firstFixed: '0.9.9',
   source: 'https://github.com/databendlabs/openraft/commit/8b62c797',
   isShownBy(violation) {
-    const { faults, lines } = violation;
-    const isHealed = faults.every(
-      ({ id, fault }) =>
-        fault.kind === 'remove-member' || faults.some((each) => each.id === id && each.phase === 'heal'),
+    const { rule, nodes, lines, others, provenUs } = violation;
+    const timeline = timelineOf(violation);
+    const inForce = timeline.inForce.filter(({ fault }) => fault.kind !== 'remove-member');
+    // A node that is left behind was healthy, whatever faults the others had.
+    const isLaggard = rule === 'left-behind' && nodes.length > 0;
+    // A restart cures the node, so the snapshot must have gone unanswered since.
+    const restarts = isLaggard ? nodes.flatMap((node) => timeline.faults({ node, trait: 'kills' })) : [];
+    const startedUs = Math.max(0, ...restarts.map(({ fromUs }) => fromUs));
+    const unanswered = lines.some(
+      ({ text, timeUs }) => timeUs >= startedUs && text.includes('timeout while sending InstallSnapshot'),
     );
-    const unanswered = lines.filter(({ text }) => text.includes('timeout while sending InstallSnapshot'));
-    // A later leader sends entries in place of the snapshot.
+    // A later leader sends entries in place of the snapshot. A node's id is its number, followed by six digits.
+    const target = isLaggard ? `(${nodes.map((node) => node.slice(1)).join('|')})\\d{6}\\b` : '';
     const isSilent = wasStillLogged(
       violation,
-      /timeout while sending InstallSnapshot|timeout after \w+ when AppendEntries/,
+      new RegExp(`timeout while sending InstallSnapshot|timeout after \\w+ when AppendEntries \\d+->${target}`),
     );
-    return isStall(violation) && isHealed && isSilent && unanswered.length > 0;
+    const hasOtherCause =
+      wasStillLogged(violation, /snapshot segment id mismatch/) ||
+      (!isLaggard &&
+        (inForce.length > 0 || others.some((each) => /panic|exit/.test(each.rule) && each.fromUs <= provenUs)));
+    return isStall(violation) && isSilent && unanswered && !hasOtherCause;
   },
 } satisfies BugDescription;

@@ -1,5 +1,6 @@
+import { onlyReads } from '../../../../src/core/history/only-reads.js';
 import type { BugDescription } from '../bug.js';
-import { wasLogged } from '../violations.js';
+import { type Violation, whenLogged } from '../violations.js';
 import { isWrongData } from './symptoms.js';
 
 /**
@@ -13,13 +14,15 @@ export default {
   firstFixed: '0.9.14',
   source: 'https://github.com/databendlabs/openraft/commit/f0a9e34b',
   isShownBy(violation) {
-    const read = violation.events.findLast((event) => event.kind === 'ok');
-    if (!isWrongData(violation) || violation.rule === 'replicas-differ' || read?.kind !== 'ok' || read.f !== 'read')
-      return false;
+    const { operations, others, provenUs } = violation;
+    // This bug loses nothing, so the nodes' logs and states stay in order.
+    const hasLostData = others.some(
+      ({ rule, fromUs }) => /^([A-Z]|replicas-differ|members-differ)/.test(rule) && fromUs <= provenUs + 5e6,
+    );
     // The library logs this at each restart.
-    return wasLogged({ ...violation, fromUs: read.timeUs }, /Can not initialize/, {
-      by: [read.node ?? ''],
-      withinS: 5,
-    });
+    const restarts = whenLogged(violation, /Can not initialize/);
+    const followsRestart = (read: Violation['operations'][number]): boolean =>
+      restarts.some(({ node, timeUs }) => node === read.node && timeUs <= read.timeUs && timeUs >= read.timeUs - 5e6);
+    return isWrongData(violation) && !hasLostData && operations.filter(onlyReads).some(followsRestart);
   },
 } satisfies BugDescription;

@@ -1,6 +1,6 @@
 import type { BugDescription } from '../bug.js';
 import { isWrongData } from './symptoms.js';
-import { diffsIn, START, untilLeadsWithout } from './zookeeper-diffs.js';
+import { recentDiffsIn, START, untilLeadsWithout } from './zookeeper-diffs.js';
 
 /**
  * Fixed with ZOOKEEPER-4394: a follower logs the transactions that it lacked, but loses its leader before it applies
@@ -13,5 +13,6 @@ export default {
   firstFixed: '3.9.3',
   source: 'https://github.com/apache/zookeeper/commit/5a2b99b5b',
   isShownBy: (violation) =>
-    isWrongData(violation) && diffsIn(violation).some((diff) => untilLeadsWithout(diff)?.includes(START) === false),
+    isWrongData(violation) &&
+    recentDiffsIn(violation).some((diff) => untilLeadsWithout(diff)?.includes(START) === false),
 } satisfies BugDescription;

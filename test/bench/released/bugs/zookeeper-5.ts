@@ -1,6 +1,6 @@
 import type { BugDescription } from '../bug.js';
 import { wasLogged } from '../violations.js';
-import { isWrongData } from './symptoms.js';
+import { isWrongData, suspectsOf } from './symptoms.js';
 
 /** It must be the node's latest start. A long run can have a harmless one, and lose data to another bug later. */
 const REPLAYED_OUT_OF_ORDER = /Current zxid (\d+) is <= .*\(highestZxid\) > \1\(next log\)(?!.*Reading snapshot)/s;
@@ -15,5 +15,6 @@ export default {
   fixed: '3.9.6',
   firstFixed: '3.9.3',
   source: 'https://github.com/apache/zookeeper/commit/4d3723581',
-  isShownBy: (violation) => isWrongData(violation) && wasLogged(violation, REPLAYED_OUT_OF_ORDER),
+  isShownBy: (violation) =>
+    isWrongData(violation) && wasLogged(violation, REPLAYED_OUT_OF_ORDER, { by: suspectsOf(violation) }),
 } satisfies BugDescription;

@@ -1,10 +1,11 @@
-import type { Violation } from '../violations.js';
+import { type Violation, whenLogged } from '../violations.js';
 
 /** ZooKeeper logs this once at each start. */
 export const START = 'Reading configuration from';
 
 /** A follower's catching up with the transactions that it lacked. */
 interface Diff {
+  readonly atUs: number;
   /** The follower's last transaction before it. */
   readonly from: number;
   /** The leader's last transaction. */
@@ -13,19 +14,27 @@ interface Diff {
   readonly later: string;
 }
 
+const DIFF = /Getting a diff from the leader (\w+)/;
 const ELECTION = /New election.*proposed zxid=(\w+)/;
 
 export function diffsIn({ lines }: Violation): Diff[] {
   return [...new Set(lines.map(({ node }) => node))].flatMap((own) => {
     const log = lines.flatMap(({ node, text }) => (node === own ? text : [])).join('\n');
-    return [...log.matchAll(/Getting a diff from the leader (\w+)/g)]
-      .map(({ 1: to, index }) => ({
+    const logged = whenLogged({ lines }, DIFF).filter(({ node }) => node === own);
+    return [...log.matchAll(new RegExp(DIFF, 'g'))]
+      .map(({ 1: to, index }, number) => ({
+        atUs: logged[number]?.timeUs ?? 0,
         from: Number(ELECTION.exec(log.slice(log.lastIndexOf('New election', index)))?.[1]),
         to: Number(to),
         later: log.slice(index),
       }))
       .filter(({ from, to }) => from < to);
   });
+}
+
+/** The diffs that are recent enough for a leader without them to have caused the violation. Replicas differ for good. */
+export function recentDiffsIn(violation: Violation): Diff[] {
+  return diffsIn(violation).filter(({ atUs }) => violation.operations.length === 0 || atUs >= violation.fromUs - 60e6);
 }
 
 /** If the follower got the whole diff, and then became the leader without it: what it logged in between. */
