@@ -70,8 +70,6 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly functions?: FunctionCoverage;
   /** Whether Assay saw any function run. Unlike `functions`, that includes the nameless ones of a stripped program. */
   readonly showsFunctions?: boolean;
-  /** Whether thread pauses would take each place in the program's own code in turn. */
-  readonly canBeSwept?: boolean;
   readonly assertions?: readonly AssertionTally[] | undefined;
   readonly cameTrue?: readonly TrueAssertions[];
   /** Absent if Assay saw no function of the program. */

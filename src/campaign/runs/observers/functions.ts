@@ -5,7 +5,6 @@ import { type CoveredFunction, type FunctionCoverage, hasRun } from '../../../re
 import type { RunRecord } from '../../../results/store/run-record.js';
 import { byPackage } from '../../../results/words/describe-gaps.js';
 import type { RunEnvironment } from '../../../run/environment.js';
-import { canBeSwept } from '../../../run/faults/aim.js';
 import type { RunSummary } from '../run-summary.js';
 
 /** What an adapter needs so that runs reach some of a server's code. */
@@ -15,12 +14,10 @@ const ADMINISTRATION = ['changeMembership', 'transferLeadership'] as const;
 export class FunctionsObserver {
   private seen: Pick<FunctionCoverage, 'functions' | 'limits'> | undefined;
   private showsFunctions = false;
-  private canBeSwept = false;
 
   readonly onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs = Number.POSITIVE_INFINITY) => {
     const functions = view.all().flatMap((each) => (each.isListed ? covered(each, firstFaultUs) : []));
     this.showsFunctions = view.names('run').length > 0;
-    this.canBeSwept = canBeSwept(view.names('own'));
     const limits = [...view.limits];
     if (functions.length + limits.length > 0) this.seen = { functions, limits };
   };
@@ -35,7 +32,6 @@ export class FunctionsObserver {
       ...(situations && { situations }),
       functions: { ...this.seen, durationUs, lacks },
       showsFunctions: this.showsFunctions,
-      canBeSwept: this.canBeSwept,
     };
   }
 }

@@ -1,65 +1,46 @@
-import type { System } from '../../../core/contracts/system.js';
-import { isConcurrentRealTime, traitsByName } from '../../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, findWorkload } from '../../../run/catalogue/catalogue.js';
-import { parseOptions } from '../../../run/catalogue/parse-options.js';
-import { mostFaultyFor } from '../../../run/plan/most-faulty.js';
+import { findWorkload } from '../../../run/catalogue/catalogue.js';
 import { offeredOptions } from '../../../run/plan/offers.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { roundClientsToNodes } from '../../drawing/even-clients.js';
 import type { RequiredRun } from '../../planner/requirement.js';
-import type { CertifyOptions } from './options.js';
 import type { PlannedRun } from './run-matrix.js';
+import type { SystemOnBackend } from './system-on-backend.js';
 
-/** @param label the run's faults, for its title. Default: its nemeses */
-export function stepFor(
-  options: CertifyOptions,
-  system: System,
-  backend: string,
-  run: PlannedRun,
-  label = labelOf(backend, run),
-): RequiredRun {
-  const { workload, repetition } = run;
+/** The planned run with its title, its seed and the user's options. */
+export function stepFor(place: SystemOnBackend, run: PlannedRun): RequiredRun {
+  const { options: given, system, catalogue, backend, traits, nodes, mostFaulty } = place;
+  const { workload, repetition = 0, label = labelOf(run, place), alone = false } = run;
   const title = `${workload} × ${label} (${backend}${repetition > 0 ? `, seed ${repetition + 1}` : ''})`;
-  return { title, repetition, options: optionsOf(options, system, backend, run, title), keeps: 'always' };
-}
-
-function optionsOf(
-  options: CertifyOptions,
-  system: System,
-  backend: string,
-  run: PlannedRun,
-  title: string,
-): RunOptions {
-  const nodes = options.nodes ?? system.defaultNodes;
-  const { startTimeoutMs = system.runDefaults?.startTimeoutMs } = options;
-  const isFree = options.drawnLoad?.includes('concurrency');
-  const mostFaulty = mostFaultyFor(
+  const { concurrency, startTimeoutMs = system.runDefaults?.startTimeoutMs } = given;
+  const isFree = given.drawnLoad?.includes('concurrency');
+  // The optional parts of the workload are on. A run that needs the whole machine gets no costly part.
+  const offered = offeredOptions(
+    findWorkload(system, workload, catalogue),
     system,
-    parseOptions(`system ${system.name}`, system.options, options.systemOptions),
-    nodes,
+    ({ share = 1 }) => share === 1 || !alone,
   );
-  return {
-    system: options.system,
-    systemOptions: { ...options.systemOptions },
+  const options: RunOptions = {
+    system: given.system,
+    systemOptions: { ...given.systemOptions },
     backend,
     nodes,
-    workload: run.workload,
-    workloadOptions: { ...options.onlyWorkload?.options },
+    workload,
+    workloadOptions: { ...offered, ...run.workloadOptions, ...given.onlyWorkload?.options },
     nemeses: [...run.nemeses],
     ...(mostFaulty !== undefined && { mostFaulty }),
     timeLimitMs: run.timeLimitMs,
-    recoveryMs: options.recoveryMs,
-    concurrency: isFree
-      ? roundClientsToNodes(system, traitsByName(backend), options.concurrency, nodes)
-      : options.concurrency,
-    rate: options.rate,
-    operationTimeoutMs: options.operationTimeoutMs,
+    recoveryMs: given.recoveryMs,
+    concurrency: isFree ? roundClientsToNodes(system, traits, concurrency, nodes) : concurrency,
+    rate: given.rate,
+    operationTimeoutMs: given.operationTimeoutMs,
     ...(startTimeoutMs && { startTimeoutMs }),
-    checkBudgetMs: options.checkBudgetMs,
-    seed: seedOf(`${title} #${run.repetition}`, options),
+    checkBudgetMs: given.checkBudgetMs,
+    seed: seedOf(`${title} #${repetition}`, given),
   };
+  return { title, repetition, options, keeps: 'always', ...(alone && { alone }) };
 }
 
 /** A run's seed depends only on its title and the campaign's seed, so that adding a workload or nemesis changes no other run. */
@@ -67,30 +48,9 @@ export function seedOf(title: string, campaign: { readonly seed: number }): numb
   return hash32(title, campaign.seed % 0x1_0000_0000);
 }
 
-/** Turns on the optional parts of the step's workload. A step that needs the whole machine gets no costly part. */
-export function withOfferedOptions(
-  step: RequiredRun,
-  { system, catalogue }: { readonly system: System; readonly catalogue: Catalogue },
-): RequiredRun {
-  const { options, paced, alone } = step;
-  const workload = findWorkload(system, options.workload, catalogue);
-  const offered = offeredOptions(workload, system, ({ share = 1 }) => share === 1 || !alone);
-  const added = (run: RunOptions): RunOptions => ({ ...run, workloadOptions: { ...offered, ...run.workloadOptions } });
-  return {
-    ...step,
-    options: added(options),
-    ...(paced && { paced: { ...paced, optionsFor: (calibration) => added(paced.optionsFor(calibration)) } }),
-  };
-}
-
-function labelOf(backend: string, { nemeses }: PlannedRun): string {
-  const isPlain = isConcurrentRealTime(traitsByName(backend));
+function labelOf({ nemeses }: PlannedRun, { traits }: SystemOnBackend): string {
+  const isPlain = isConcurrentRealTime(traits);
   return (
     nemeses.map(({ name, options }) => (isPlain ? name : pluginArgument(name, options))).join(' + ') || 'no faults'
   );
-}
-
-/** Returns the name of a workload in a stored plan, without the options that follow the colon. */
-export function workloadNameOf({ workload }: { readonly workload: string }): string {
-  return workload.replace(/:.*/, '');
 }

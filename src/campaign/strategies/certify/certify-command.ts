@@ -13,7 +13,7 @@ import { variedRunCountOf } from './profiles.js';
 export function certifyCommand(
   options: CertifyOptions,
   system?: Pick<System, 'options'>,
-  usualRuns = variedRunCountOf(options),
+  usualRuns = variedRunCountOf(options.profile, options.backends),
 ): string {
   const { drawnLoad = [], plugins = [], profile, onlyWorkload: workload, variedRuns = usualRuns } = options;
   const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>

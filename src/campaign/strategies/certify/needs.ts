@@ -8,11 +8,11 @@ import type {
   CampaignRun,
   Shard,
 } from '../../../results/store/campaign-record.js';
+import { workloadNameOf } from '../../../results/verdict/grid-entries.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { ALL_STANDARD_SCENARIOS } from '../../../scenarios/standard.js';
 import { isOfShard } from '../../loop/campaign.js';
 import { type MissingEvidence, unfiredScenarioNote } from '../../planner/sources/missing-evidence.js';
-import { workloadNameOf } from './campaign-step.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
 
 /** The evidence that a certification of a server gathers in episodes. */
@@ -31,7 +31,8 @@ export function missingEvidenceOf(
   const faults = (plan?.faults ?? []).filter(({ backend }) => backend === needs.backend);
   const hardly = undertestedFaultKinds(faults, valid).map(({ kind }) => kind);
   const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
-  const episodesOf = (name: string) => sum(valid, (run) => (workloadNameOf(run) === name ? (run.episodes ?? 0) : 0));
+  const episodesOf = (name: string) =>
+    sum(valid, (run) => (workloadNameOf(run.workload) === name ? (run.episodes ?? 0) : 0));
   const kinds = faults.flatMap((each) => each.kinds);
   const isUnplayed = (name: string) => scenarios?.unplayed.includes(name) && !scenarios.impossible.includes(name);
   return {

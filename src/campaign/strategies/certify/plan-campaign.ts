@@ -36,7 +36,7 @@ import { unplayableScenarios } from '../../drawing/one-scenario.js';
 import { isBuiltInScenario } from '../../drawing/scenario-table.js';
 import type { RequiredRun } from '../../planner/requirement.js';
 import type { RunRequest } from '../../runs/run-request.js';
-import { stepFor, withOfferedOptions } from './campaign-step.js';
+import { stepFor } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import { drawerFor } from './drawn-runs.js';
@@ -45,7 +45,7 @@ import { backendForVariedRuns, REQUIRED_EVIDENCE, variedRunCountOf } from './pro
 import { planRandomizedRuns, type RandomizedPlan, type RandomizedRun } from './randomized-runs.js';
 import { matrixOf, offeredWorkloads, type RunMatrix } from './run-matrix.js';
 import { serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
-import { isTrimmed, trimPlannedRuns, withRateCap } from './trim-quick.js';
+import { trimPlannedRuns, withRateCap } from './trim-quick.js';
 
 /** A run that the plan lists by its title. */
 export type TitledRun = RequiredRun | RandomizedRun;
@@ -91,7 +91,10 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   const system = findSystem(given, all);
   if (hasTestCommands({ ...given, workload: given.onlyWorkload }, all)) throw needsClientsError('certify', system.name);
   const gatheredIn = await backendWithEpisodes(given, all);
-  const usualRuns = gatheredIn === undefined ? variedRunCountOf(given) : REQUIRED_EVIDENCE[given.profile].episodes;
+  const usualRuns =
+    gatheredIn === undefined
+      ? variedRunCountOf(given.profile, given.backends)
+      : REQUIRED_EVIDENCE[given.profile].episodes;
   const { variedRuns = usualRuns } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
     throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Pass a whole number, or 0 for none.');
@@ -105,8 +108,10 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
   };
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const chosen = given.onlyWorkload && findWorkload(system, given.onlyWorkload.name, catalogue);
-  const trimmed = isTrimmed(options, { system, catalogue });
   const nodes = options.nodes ?? system.defaultNodes;
+  const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
+  const offered = offeredWorkloads(system, catalogue, chosen);
+  const certified = { options, system, systemOptions, catalogue, nodes, mostFaulty, chosen, workloads: offered };
   const steps: RequiredRun[] = [];
   const faults: CampaignPlan['faults'] = [];
   const impossible: string[] = [];
@@ -122,25 +127,16 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     const able = withoutUnpromisedTraitors(possible, system, systemOptions, nodes);
     const wanted = defaultAbilities(able, system, systemOptions);
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
-    const place = { system, abilities: wanted, catalogue, chosen };
+    const place = { ...certified, backend: name, traits, abilities: wanted };
     const gathers = name === gatheredIn;
     if (gathers) needs = needsOf(options, name, matrix, catalogue);
-    const ofMatrix = runsServers(traits)
-      ? serverSteps(options, name, place)
-      : matrix.runs.map((run) => stepFor(options, system, name, run));
-    const special = [
-      ...simulatedSteps(options, name, place),
-      ...steadyServiceSteps(options, name, { ...place, systemOptions }),
-    ];
-    const whole = [...ofMatrix, ...special];
-    const { steps: own, leftOut: dropped } = trimmed
-      ? trimPlannedRuns(whole, options, place)
-      : { steps: whole, leftOut: [] };
+    const ofMatrix = runsServers(traits) ? serverSteps(place) : matrix.runs.map((run) => stepFor(place, run));
+    const special = [...simulatedSteps(place), ...steadyServiceSteps(place)];
+    const { steps: own, leftOut: dropped } = trimPlannedRuns([...ofMatrix, ...special], place);
     leftOut.push(...dropped);
     for (const step of own) validateRunOptions(system, systemOptions, step.options, traits);
     // Episodes take the place of the matrix and of the varied runs.
-    const fixed = gathers ? special.map((step) => withRateCap(RATE_BESIDE_EPISODES, step, options)) : own;
-    steps.push(...fixed.map((step) => withOfferedOptions(step, place)));
+    steps.push(...(gathers ? special.map((step) => withRateCap(RATE_BESIDE_EPISODES, step, options)) : own));
     // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
     // failed.
     if (own[0] && (chosen || name === backendForVariedRuns(options.backends))) await planRun(own[0].options, catalogue);
@@ -154,8 +150,7 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     ? { runs: [], leftOut: await unplayableScenarios(ofEpisodes), drawer: ofEpisodes }
     : await planRandomizedRuns(options, catalogue);
   leftOut.push(...randomized.leftOut, ...impossible);
-  leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
-  const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
+  leftOut.push(...untestedWithoutOffers(system, offered));
   if (mostFaulty !== undefined)
     leftOut.push(describeFaultyLimit(mostFaulty, toleranceOf(system, systemOptions, nodes)?.durable));
   // The promise needs evidence, even if no backend can give any.

@@ -15,8 +15,6 @@ export const MAX_REQUIRED_RARITY: Readonly<Record<ProfileName, Rarity>> = {
   thorough: 'rare',
 };
 
-const RANK: Readonly<Record<Rarity, number>> = { common: 0, uncommon: 1, rare: 2 };
-
 /**
  * Checks whether the runs of a campaign together reached every coverage point that the profile requires. If not, the
  * campaign is `unknown` even if every run was valid, because that point was not tested. The summary also names coverage
@@ -41,7 +39,8 @@ function judgeReach(profile: ProfileName, reach: CampaignCoverage | undefined): 
   }
   const withRarity = reach.classes.filter(({ rarity }) => rarity !== undefined);
   const neverReached = withRarity.filter(({ times }) => times === 0);
-  const missing = neverReached.filter(({ rarity }) => rarity && RANK[rarity] <= RANK[MAX_REQUIRED_RARITY[profile]]);
+  const required = PROFILES.slice(0, PROFILES.indexOf(profile) + 1).map((each) => MAX_REQUIRED_RARITY[each]);
+  const missing = neverReached.filter(({ rarity }) => rarity && required.includes(rarity));
   if (missing.length > 0) {
     return {
       verdict: 'unknown',

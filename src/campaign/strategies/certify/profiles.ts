@@ -5,48 +5,38 @@ export { PROFILES };
 export type ProfileName = (typeof PROFILES)[number];
 
 /** How many runs a profile makes on one kind of backend, and how long they are. */
-export interface ProfileEffort {
+interface Effort {
+  /** On servers, the least length of a run whose nemeses inject faults in random rounds. */
   readonly timeLimitMs: number;
   /** Seeds for each combination of a workload and nemeses. */
   readonly seeds: number;
-  /** `first` means `register` (or else the first workload by name), plus the workloads in the user's folder. */
-  readonly workloads: 'all' | 'first';
-}
-
-/**
- * The effort of each profile in the simulator (`virtual`) and with child processes (`waiting`). Both afford many runs:
- * a virtual second costs little CPU time, and real-time runs can overlap.
- */
-export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', ProfileEffort>>>> = {
-  quick: {
-    virtual: { timeLimitMs: 60_000, seeds: 1, workloads: 'all' },
-    waiting: { timeLimitMs: 30_000, seeds: 1, workloads: 'first' },
-  },
-  standard: {
-    virtual: { timeLimitMs: 60_000, seeds: 5, workloads: 'all' },
-    waiting: { timeLimitMs: 60_000, seeds: 3, workloads: 'first' },
-  },
-  thorough: {
-    virtual: { timeLimitMs: 120_000, seeds: 50, workloads: 'all' },
-    waiting: { timeLimitMs: 120_000, seeds: 10, workloads: 'all' },
-  },
-};
-
-/** Which runs a profile makes on servers, in addition to the scripted scenarios. */
-interface ServerEffort {
-  /** The minimum duration of a run whose nemeses inject faults in random rounds. */
-  readonly timeLimitMs: number;
-  readonly seeds: number;
-  /** Whether there is a run with each nemesis alone, and one with all. */
-  readonly eachNemesis: boolean;
-  /** Whether every workload gets the same runs as the main one. */
+  /** Whether every workload gets the runs of the main one. Those in the user's folder always do. */
   readonly everyWorkload: boolean;
 }
 
-export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
-  quick: { timeLimitMs: 30_000, seeds: 1, eachNemesis: false, everyWorkload: false },
-  standard: { timeLimitMs: 60_000, seeds: 1, eachNemesis: true, everyWorkload: false },
-  thorough: { timeLimitMs: 120_000, seeds: 2, eachNemesis: true, everyWorkload: true },
+/** `variedRuns` are short runs with drawn options, clients and faults. */
+type Efforts = Record<'virtual' | 'waiting', Effort & { readonly variedRuns: number }> & { readonly servers: Effort };
+
+/**
+ * The effort of each profile in the simulator (`virtual`), with child processes (`waiting`) and on servers. The first two
+ * afford many runs: a virtual second costs little CPU time, and runs that mostly wait can overlap.
+ */
+export const EFFORTS: Readonly<Record<ProfileName, Efforts>> = {
+  quick: {
+    virtual: { timeLimitMs: 60_000, seeds: 1, everyWorkload: true, variedRuns: 100 },
+    waiting: { timeLimitMs: 30_000, seeds: 1, everyWorkload: false, variedRuns: 8 },
+    servers: { timeLimitMs: 30_000, seeds: 1, everyWorkload: false },
+  },
+  standard: {
+    virtual: { timeLimitMs: 60_000, seeds: 5, everyWorkload: true, variedRuns: 600 },
+    waiting: { timeLimitMs: 60_000, seeds: 3, everyWorkload: false, variedRuns: 60 },
+    servers: { timeLimitMs: 60_000, seeds: 1, everyWorkload: false },
+  },
+  thorough: {
+    virtual: { timeLimitMs: 120_000, seeds: 50, everyWorkload: true, variedRuns: 3000 },
+    waiting: { timeLimitMs: 120_000, seeds: 10, everyWorkload: true, variedRuns: 400 },
+    servers: { timeLimitMs: 120_000, seeds: 2, everyWorkload: true },
+  },
 };
 
 /** The evidence that each profile needs of a server in the simulator, beside each standard scenario that the server allows. */
@@ -58,12 +48,6 @@ export const REQUIRED_EVIDENCE: Readonly<
   thorough: { episodes: 3000, faultsOfEachKind: 20, episodesOfEachWorkload: 8 },
 };
 
-/** Number of short simulated runs with drawn options, clients and faults. */
-export const VARIED_RUN_COUNTS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
-
-/** Number of varied runs if they run in real time. */
-const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, standard: 60, thorough: 400 };
-
 /** The backend that makes the varied runs: the simulator, or else one whose runs mostly wait. Undefined if there is neither. */
 export function backendForVariedRuns(backends: readonly string[]): string | undefined {
   return (
@@ -73,15 +57,8 @@ export function backendForVariedRuns(backends: readonly string[]): string | unde
 }
 
 /** Number of varied runs, unless the user gives one. */
-export function variedRunCountOf({
-  profile,
-  backends,
-}: {
-  readonly profile: ProfileName;
-  readonly backends: readonly string[];
-}): number {
+export function variedRunCountOf(profile: ProfileName, backends: readonly string[]): number {
   const backend = backendForVariedRuns(backends);
-  return (
-    backend !== undefined && isConcurrentRealTime(traitsByName(backend)) ? VARIED_WAITING_RUNS : VARIED_RUN_COUNTS
-  )[profile];
+  const isWaiting = backend !== undefined && isConcurrentRealTime(traitsByName(backend));
+  return EFFORTS[profile][isWaiting ? 'waiting' : 'virtual'].variedRuns;
 }

@@ -17,8 +17,14 @@ export interface PlannedRun {
   readonly workload: string;
   readonly nemeses: readonly NemesisSpec[];
   readonly timeLimitMs: number;
-  /** Index among the runs with the same workload and nemeses, which differ by their seeds. */
-  readonly repetition: number;
+  /** Index among the runs with the same workload and nemeses, which differ by their seeds. Default: 0. */
+  readonly repetition?: number;
+  /** A short name for its faults, unique among the runs of the same workload. Default: its nemeses. */
+  readonly label?: string;
+  /** Whether it has the machine to itself. Default: false. */
+  readonly alone?: boolean;
+  /** The user's workload options override these. */
+  readonly workloadOptions?: Workload['atHighestRate'];
 }
 
 export interface RunMatrix {
@@ -46,7 +52,7 @@ export function matrixOf(
   const pace = traits.virtualTime ? 'virtual' : 'waiting';
   const effort = EFFORTS[profile][pace];
   const workloads = offeredWorkloads(system, catalogue, chosen).filter(
-    (workload, index) => effort.workloads === 'all' || index === 0 || originOf(workload) === 'folder',
+    (workload, index) => effort.everyWorkload || index === 0 || originOf(workload) === 'folder',
   );
   const nemeses = usualNemeses(catalogue).map((nemesis) => ({
     name: nemesis.name,

@@ -3,7 +3,7 @@ import type { WorkUnit } from '../../loop/strategy.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import { seedOf } from './campaign-step.js';
 import { isVariedRun, type TitledRun } from './plan-campaign.js';
-import { VARIED_RUN_COUNTS } from './profiles.js';
+import { EFFORTS } from './profiles.js';
 
 /**
  * Varied runs go first, because they find the most bugs soonest. With a budget, only some go first. Then comes every
@@ -15,7 +15,7 @@ export function inOrder(runs: readonly TitledRun[], seed: number, hasBudget: boo
   const rank = ({ title }: TitledRun) => seedOf(title, { seed });
   const round = (run: TitledRun) => (isVariedRun(run) ? 1 : run.repetition);
   const broadFirst = runs.toSorted((left, right) => round(left) - round(right) || rank(left) - rank(right));
-  return [...new Set([...varied.slice(0, VARIED_RUN_COUNTS.quick), ...broadFirst])];
+  return [...new Set([...varied.slice(0, EFFORTS.quick.virtual.variedRuns), ...broadFirst])];
 }
 
 /**

@@ -1,13 +1,11 @@
 import type { Steps } from '../../../core/contracts/scenario-steps.js';
-import type { Abilities, System } from '../../../core/contracts/system.js';
-import type { Workload } from '../../../core/contracts/workload.js';
-import { hasOnlyTransactions } from '../../../core/contracts/workload.js';
+import { hasOnlyTransactions, type Workload } from '../../../core/contracts/workload.js';
 import { clamp } from '../../../core/kernel/bounds.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, isBuiltInNemesis, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
+import { isBuiltInNemesis, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
 import {
@@ -23,35 +21,20 @@ import { serverLimitsOf } from '../../calibration/server-limits.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';
 import { formatMs } from '../../drawing/option-space.js';
 import { inLongRounds } from '../../planner/sources/required-runs.js';
-import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
+import { EFFORTS, type ProfileName } from './profiles.js';
+import type { PlannedRun } from './run-matrix.js';
+import { type SystemOnBackend, sharesWithSimulator } from './system-on-backend.js';
 
 type Scripted = typeof FAULT_PAIRS;
 type Faults = Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
 
 /** A run of a certification on servers. Its fault times are derived from the calibration. */
-export interface ServerRun {
-  readonly workload: string;
-  /** A short name for the run's faults, unique among the runs of the same workload. */
+export interface ServerRun extends Omit<PlannedRun, keyof Faults> {
   readonly label: string;
-  readonly repetition: number;
-  readonly isAtHighestRate: boolean;
-  /** The user's workload options override these. */
-  readonly workloadOptions?: Workload['atHighestRate'];
+  readonly isAtHighestRate?: boolean;
   /** True if the system has no leader, or if no other node can take over from the leader. */
-  readonly hasNoSuccessor: boolean;
+  readonly hasNoSuccessor?: boolean;
   faults(calibration: Calibration, random: Random): Faults;
-}
-
-interface Servers {
-  readonly system: System;
-  readonly nodes: number;
-  /** The faults to inject. */
-  readonly abilities: Abilities;
-  readonly catalogue: Catalogue;
-  /** The main workload comes first. */
-  readonly workloads: readonly Workload[];
-  /** Whether the run that combines all faults is left to the simulator. */
-  readonly isSimulated: boolean;
 }
 
 export const FAULT_PAIRS_LABEL = 'every fault meets every other';
@@ -65,8 +48,8 @@ export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calib
 }
 
 /** The nemeses for the simulator's run that combines every fault with every other. */
-export function faultPairNemeses(abilities: Abilities, catalogue: Catalogue, random: Random): Faults {
-  return drawSteps(FAULT_PAIRS.variants(scriptedCluster({ abilities, catalogue })).flat(), 2, random);
+export function faultPairNemeses(place: SystemOnBackend, random: Random): Faults {
+  return drawSteps(FAULT_PAIRS.variants(scriptedCluster(place)).flat(), 2, random);
 }
 
 /** The minimum duration of the load. */
@@ -85,29 +68,27 @@ const ORDER = ['highest rate', 'classic sequences', 'some classic sequences'];
  * Plans the runs on servers. The main workload gets every scripted scenario, and each other workload gets some. A
  * nemesis that scenarios cannot aim at a node gets a run of its own.
  */
-export function serverRunsOf(profile: ProfileName, servers: Servers): ServerRun[] {
-  const { seeds } = SERVER_EFFORTS[profile];
+export function serverRunsOf(servers: SystemOnBackend): ServerRun[] {
+  const { seeds } = EFFORTS[servers.options.profile].servers;
   const rank = ({ label }: Pick<ServerRun, 'label'>) => (ORDER.includes(label) ? ORDER.indexOf(label) : ORDER.length);
   return servers.workloads
-    .flatMap((workload, index) => runsOfWorkload(profile, servers, workload, index))
+    .filter((workload, index) => !sharesWithSimulator(servers) || index === 0 || originOf(workload) === 'folder')
+    .flatMap((workload, index) => runsOfWorkload(servers, workload, index))
     .sort((left, right) => rank(left) - rank(right))
     .flatMap((run) => Array.from({ length: seeds }, (_, repetition) => ({ ...run, repetition })));
 }
 
-function runsOfWorkload(
-  profile: ProfileName,
-  servers: Servers,
-  workload: Workload,
-  index: number,
-): Omit<ServerRun, 'repetition'>[] {
-  const { system, nodes, abilities, catalogue, isSimulated } = servers;
-  const effort = SERVER_EFFORTS[profile];
+function runsOfWorkload(servers: SystemOnBackend, workload: Workload, index: number): ServerRun[] {
+  const { system, nodes, abilities, catalogue } = servers;
+  const { profile } = servers.options;
+  const effort = EFFORTS[profile].servers;
+  const isSimulated = sharesWithSimulator(servers);
   const hasNoSuccessor = isLeaderless({ system, workload }) || nodes < 3;
   const hasTransactions = hasOnlyTransactions(workload);
   const cluster = scriptedCluster(servers, hasNoSuccessor);
   const kinds = aimableKinds(cluster.faults, cluster.isBuiltIn);
 
-  const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
+  const common = { workload: workload.name, hasNoSuccessor };
   const played = ({ variants }: Scripted, calibration: Calibration, random: Random, calmMs = 0) => {
     // The workloads take turns with a scenario's variants.
     const all = variants(cluster);
@@ -121,6 +102,7 @@ function runsOfWorkload(
     ...common,
     label: 'highest rate',
     isAtHighestRate: true,
+    alone: true,
     workloadOptions: workload.atHighestRate,
     faults: (calibration: Calibration, random: Random) =>
       played(DEPOSED_LEADER, calibration, random, calmMsOf(hasTransactions, calibration)),
@@ -133,11 +115,13 @@ function runsOfWorkload(
   const able = usualNemeses(catalogue)
     .map((nemesis) => ({ nemesis, ...supportOf(nemesis, nemesis.options.parse({}), abilities) }))
     .filter((each) => each.kinds.length > 0);
-  const runsEach = effort.eachNemesis && (index === 0 || !workload.onlyTogether);
+  // The longer profiles have a run with each nemesis alone, and one with all.
+  const eachNemesis = profile !== 'quick';
+  const runsEach = eachNemesis && (index === 0 || !workload.onlyTogether);
   const alone = able.filter(
     (each) => runsEach || originOf(each.nemesis) !== 'assay' || each.kinds.some((kind) => !kinds.includes(kind)),
   );
-  const combinations = [...alone.map((each) => [each]), ...(effort.eachNemesis && able.length > 1 ? [able] : [])];
+  const combinations = [...alone.map((each) => [each]), ...(eachNemesis && able.length > 1 ? [able] : [])];
   return [
     fast,
     ...scripted('classic sequences', () => ALL_SCRIPTS),
@@ -159,10 +143,7 @@ function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
   return clamp(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
 }
 
-function scriptedCluster(
-  { abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>,
-  hasNoSuccessor = false,
-): ScriptedCluster {
+function scriptedCluster({ abilities, catalogue }: SystemOnBackend, hasNoSuccessor = false): ScriptedCluster {
   return {
     faults: FAULT_KINDS.filter((kind) => abilities[kind].able),
     has: (trait) => trait === 'successor' && !hasNoSuccessor,

@@ -3,7 +3,7 @@ import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { type Catalogue, originOf, pluginNamesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { RequiredRun } from '../../planner/requirement.js';
 import type { CertifyOptions } from './options.js';
-import { type SystemOnBackend, sharesWithSimulator } from './server-steps.js';
+import { type SystemOnBackend, sharesWithSimulator } from './system-on-backend.js';
 
 // The varied runs find nearly all known bugs of the references. So `quick` keeps of the other runs only what brings a
 // workload or a fault in. `npm run mutants -- --profile quick` measures what it finds.
@@ -15,10 +15,7 @@ const RATE = 40;
 const REPEATING: readonly unknown[] = ['highest rate', 'classic sequences'];
 
 /** Whether a campaign is trimmed. One of guests is not: nobody has measured which runs their bugs need. */
-export function isTrimmed(
-  { profile, backends }: CertifyOptions,
-  { system, catalogue }: Omit<SystemOnBackend, 'abilities' | 'chosen'>,
-): boolean {
+function isTrimmed({ options: { profile, backends }, system, catalogue }: SystemOnBackend): boolean {
   const traits = backends.map((name) => traitsOf(name, catalogue));
   return profile === 'quick' && traits.some((each) => each.virtualTime && !areGuests(system, each));
 }
@@ -26,17 +23,17 @@ export function isTrimmed(
 /** Trims the planned runs on one backend. A run with a user's plugin stays as it is, because no varied run has one. */
 export function trimPlannedRuns(
   steps: readonly RequiredRun[],
-  options: CertifyOptions,
   place: SystemOnBackend,
-): { readonly steps: RequiredRun[]; readonly leftOut: string[] } {
-  const { catalogue } = place;
+): { readonly steps: readonly RequiredRun[]; readonly leftOut: string[] } {
+  if (!isTrimmed(place)) return { steps, leftOut: [] };
+  const { options, catalogue, backend, traits } = place;
   const main = steps[0]?.options.workload;
   const leftOut = new Set<string>();
   const trimmed = steps.flatMap((step): RequiredRun[] => {
-    const { backend, workload } = step.options;
+    const { workload } = step.options;
     if (!isBuiltIn(step, catalogue)) return [step];
-    if (!traitsOf(backend, catalogue).virtualTime) {
-      if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(options, place)) return [step];
+    if (!traits.virtualTime) {
+      if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(place)) return [step];
       leftOut.add(
         `${rewordForUsers(step.paced?.label ?? '')} on ${backend} (to include this run, pass only --backend ${backend})`,
       );
