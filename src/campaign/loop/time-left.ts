@@ -62,6 +62,7 @@ export class TimeLeftReporter {
     const inReach = this.goals().filter(({ isOutOfReach }) => !isOutOfReach);
     const goals = this.estimate(inReach, nowMs);
     const { neededMs = Number.POSITIVE_INFINITY, isPartial } = goals.find(({ name }) => name === 'runs') ?? {};
+    if (neededMs === Number.POSITIVE_INFINITY && this.endsByItself) return;
     const leftMs = Math.min(neededMs, budgetMs) - nowMs;
     const isKnown = Number.isFinite(leftMs) && (!isPartial || neededMs >= budgetMs) && !failFast && !signal.aborted;
     onOutlook?.(isKnown ? { spentMs: nowMs, leftMs } : undefined);
@@ -72,6 +73,12 @@ export class TimeLeftReporter {
     if (told && !goals.some((goal) => corrects(goal, told))) return;
     this.told = goals;
     onEstimate?.({ goals, budgetMs });
+  }
+
+  /** Otherwise only its number of runs, its budget or the user ends the campaign. */
+  private get endsByItself(): boolean {
+    const { search, exploration } = this.record;
+    return search === undefined || exploration?.faults !== undefined;
   }
 
   private estimate(goals: readonly Goal[], nowMs: number): EstimatedGoal[] {

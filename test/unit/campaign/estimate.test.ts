@@ -28,7 +28,7 @@ const finished = (request: RunRequest) => ({ ...summaryOfUnstarted(request, '', 
 interface Played {
   /** The time of each episode. */
   readonly episodesMs: readonly number[];
-  readonly kind: 'certification' | 'search' | 'search with --runs';
+  readonly kind: 'certification' | 'search' | 'search with --runs' | 'systematic search';
   readonly budgetMs?: number;
   /** The runs of another kind that a certification has left. */
   readonly otherRuns?: number;
@@ -46,7 +46,10 @@ function estimatesOf({
   let [nowMs, runs] = [0, 0];
   const told: (DurationEstimate & { atMs: number })[] = [];
   const isSearch = kind !== 'certification';
-  const record = { ...(isSearch && { search: {} }) } as CampaignRecord;
+  const record = {
+    ...(isSearch && { search: {} }),
+    ...(kind === 'systematic search' && { exploration: { faults: 1 } }),
+  } as CampaignRecord;
   const goals = (): Goal[] => [
     {
       name: 'runs',
@@ -128,6 +131,10 @@ describe('a campaign says how long it will take', () => {
     estimatesOf({ episodesMs: each(40, 6000), kind, budgetMs, onOutlook });
     expect(endsMs.length).toBeGreaterThan(0);
     for (const ms of endsMs) expect(ms / endMs).toBeCloseTo(1, 1);
+  });
+
+  it('a systematic search does not claim that it will use its budget', () => {
+    expect(estimatesOf({ episodesMs: each(16, 2000), kind: 'systematic search', budgetMs: MINUTE })).toEqual([]);
   });
 
   it('a search that cannot tell when it has a verdict promises none', () => {
