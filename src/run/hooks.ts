@@ -11,6 +11,7 @@ import type {
   Phase,
   RunEvent,
 } from '../core/history/events.js';
+import type { QuiescenceEvent } from '../core/history/liveness-events.js';
 import type { PartialMessage } from '../core/history/raft/schema.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Optional } from '../core/kernel/optional.js';
@@ -48,6 +49,8 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   onStop(): void;
   /** Receives what still counts after the history has ended. */
   onLateEvent(event: CrashEvent | NoteEvent | AssertionEvent): void;
+  /** Receives each event of the last phase, after the liveness checks. */
+  onLastPhase(event: QuiescenceEvent): void;
   beforeRemoval(): void;
   afterRemoval(): void;
   onStore(record: RunRecord): void;

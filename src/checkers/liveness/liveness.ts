@@ -217,6 +217,11 @@ export class LivenessChecks {
     return this.rules.some((rule) => SLOW_SERVICE_CHECKS.includes(rule.name) && rule.conclude().verdict === 'invalid');
   }
 
+  /** Whether the history has a violation that would not count if the run were cut off now. */
+  needsEndForVerdict(): boolean {
+    return [this.availability, this.catchUp].some((rule) => rule?.conclude().verdict === 'invalid');
+  }
+
   /**
    * Whether the harness must retry a refused request on the next node, because the system's clients do not fail over by
    * themselves.

@@ -1,3 +1,4 @@
+import type { Wait } from '../../core/contracts/waits.js';
 import { WaitWatch } from '../judge/wait-watch.js';
 import type { RunContext } from '../run-context.js';
 
@@ -6,13 +7,14 @@ export function addGivingUp({ plan, hooks, liveness, cutOff, recorder }: RunCont
   const { giveUpMs, schedule } = plan.options;
   if (!giveUpMs || schedule) return;
   const watch = new WaitWatch(giveUpMs, liveness);
+  const giveUp = (wait: Wait | undefined): void => {
+    if (wait && !liveness.needsEndForVerdict()) cutOff.end('gave-up', wait);
+  };
   hooks.add({
     onFaultBegun: (_id, _fault, timeUs) => watch.onChange(timeUs),
     onHealBegun: (id, timeUs) => watch.onHealBegun(id, timeUs),
-    onEvent: (event) => {
-      const wait = recorder.timeline.isHearsay(event) ? undefined : watch.observe(event);
-      if (wait) cutOff.end('gave-up', wait);
-    },
+    onEvent: (event) => recorder.timeline.isHearsay(event) || giveUp(watch.observe(event)),
+    onLastPhase: (event) => giveUp(watch.observeLastPhase(event)),
     playedOptions: () => ({ giveUpMs: cutOff.cut?.reason === 'gave-up' ? giveUpMs : undefined }),
   });
 }

@@ -1,7 +1,8 @@
 import { type ReadOrUpdate, readOrUpdateOf } from '../../checkers/liveness/availability.js';
 import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import type { Wait } from '../../core/contracts/waits.js';
-import type { CompletionEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
+import type { NodeStatus, Operation, RunEvent } from '../../core/history/events.js';
+import type { QuiescenceEvent } from '../../core/history/liveness-events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -52,27 +53,40 @@ export class WaitWatch {
         this.onChange(event.timeUs);
         return undefined;
       case 'ok':
-        this.hasServed = true;
-        this.unserved.delete(readOrUpdateOf(event));
-        return undefined;
       case 'fail':
       case 'info':
-        return this.lacksService(event) ? 'service' : undefined;
+        return this.observeOutcome(event, event.kind === 'ok', event.timeUs);
       case 'status':
-        return this.observeStatus(event);
+        return this.observeStatus(event.node, event.status, event.timeUs);
       default:
         return undefined;
     }
   }
 
-  private lacksService(event: CompletionEvent): boolean {
-    const { timeUs } = event;
-    const outage = getOrAdd(this.unserved, readOrUpdateOf(event), () => ({ sinceUs: timeUs, operations: 0 }));
-    if (++outage.operations < LEAST_UNSERVED || !this.isOverdue('service', outage.sinceUs, timeUs)) return false;
-    return this.isHealed || this.liveness.healedMajority?.awaits(timeUs) === 'service';
+  /** The same for the last phase, as long as it waits for the cluster to converge. */
+  observeLastPhase(event: QuiescenceEvent): Wait | undefined {
+    const { lastPhase } = this.liveness;
+    const { kind, timeUs } = event;
+    this.isJudging = lastPhase?.convergence.pending() !== undefined;
+    if (kind === 'asked') return this.observeOutcome(event.operation, event.answer.type === 'ok', timeUs);
+    if (kind !== 'statuses' || !lastPhase) return undefined;
+    const { statuses } = lastPhase;
+    return statuses.nodes.map((node) => this.observeStatus(node, statuses.of(node), timeUs)).find(Boolean);
   }
 
-  private observeStatus({ node, status, timeUs }: StatusEvent): Wait | undefined {
+  private observeOutcome(operation: Operation, isServed: boolean, timeUs: Micros): Wait | undefined {
+    const service = readOrUpdateOf(operation);
+    if (isServed) {
+      this.hasServed = true;
+      this.unserved.delete(service);
+      return undefined;
+    }
+    const outage = getOrAdd(this.unserved, service, () => ({ sinceUs: timeUs, operations: 0 }));
+    if (++outage.operations < LEAST_UNSERVED || !this.isOverdue('service', outage.sinceUs, timeUs)) return undefined;
+    return this.isHealed || this.liveness.healedMajority?.awaits(timeUs) === 'service' ? 'service' : undefined;
+  }
+
+  private observeStatus(node: NodeId, status: NodeStatus, timeUs: Micros): Wait | undefined {
     const { commitIndex, up, holdsNoReplica } = status;
     if (up) this.downSinceUs.delete(node);
     else getOrAdd(this.downSinceUs, node, () => timeUs);
@@ -87,11 +101,11 @@ export class WaitWatch {
   }
 
   private staysBehind(node: NodeId, nowUs: Micros): boolean {
-    const { catchUp, healedMajority, health } = this.liveness;
+    const { catchUp, healedMajority, health, lastPhase } = this.liveness;
     const own = this.standings.get(node);
     if (!own || !this.isOverdue('catch-up', own.sinceUs, nowUs)) return false;
     if ([...this.standings.values()].every(({ commitIndex }) => commitIndex <= own.commitIndex)) return false;
-    if (healedMajority?.awaitsNode(node, nowUs)) return true;
+    if (lastPhase || healedMajority?.awaitsNode(node, nowUs)) return true;
     const isRejoining = health.timeline.had({ node, kind: 'remove-member', fromUs: nowUs });
     return this.isHealed && (isRejoining || catchUp?.awaitsNode(node, nowUs) === true);
   }

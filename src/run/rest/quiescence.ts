@@ -21,9 +21,13 @@ import { probeIdleCluster } from './probe-idle-cluster.js';
  */
 export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: Operation[]): Promise<void> {
   const { cluster } = testbed;
-  const { plan, liveness, random, livenessLog } = testbed.run;
+  const { plan, liveness, random, livenessLog, hooks } = testbed.run;
   const { system, options, traits } = plan;
-  const record = (step: QuiescenceStep): void => livenessLog.record({ ...step, timeUs: cluster.clock.nowUs() });
+  const record = (step: QuiescenceStep): void => {
+    const event = { ...step, timeUs: cluster.clock.nowUs() };
+    livenessLog.record(event);
+    hooks.emit('onLastPhase', event);
+  };
   record({ kind: 'rest' });
   const { lastPhase, limits, asksEachNode } = liveness;
   invariant(lastPhase, () => 'the last phase has not begun');

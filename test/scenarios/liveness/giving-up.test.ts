@@ -11,7 +11,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { inMemory } from '../../support/campaign-runs.js';
-import { only, runOf } from './runs.js';
+import { checkOf, only, runOf, undeclared } from './runs.js';
 
 const RAFT = raft as System;
 const LOAD = { rate: 10, timeLimitMs: 4000, recoveryMs: 60_000, operationTimeoutMs: 1000 };
@@ -88,6 +88,25 @@ it('a run that gives up still reports a violation of safety', async () => {
   const record = await runOf({ ...system, client }, { ...LOAD, ...patience(['service']) });
   const invalid = record.checks.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker);
   expect([record.cutOff?.reason, invalid]).toEqual(['gave-up', ['linearizability']]);
+});
+
+it.each(['catch-up', 'restart'])('a run also gives up waiting for %s in its last phase', async (wait) => {
+  const record = await runOf(undeclared(broken(wait)), { ...LOAD, ...patience([wait]) });
+  expect(record).toMatchObject({ verdict: 'unknown', cutOff: { reason: 'gave-up', wait } });
+  const plain = await runOf(undeclared(broken(wait)), LOAD);
+  expect([record.streamHash, record.cutOff?.atUs]).toEqual([plain.streamHash, plain.durationUs]);
+});
+
+it('a run does not give up one wait if that would drop the violation of another', async () => {
+  const lagging = broken('catch-up');
+  const client: System['client'] = (context) => {
+    const real = lagging.client(context);
+    const isOut = (): boolean => context.clock.nowUs() > 3e6 && context.clock.nowUs() < 8e6;
+    const refuse = () => sleep(context.clock, 1e5).then(() => ({ type: 'fail', error: 'no leader' }) as const);
+    return { invoke: (operation) => (isOut() ? refuse() : real.invoke(operation)) };
+  };
+  const record = await runOf({ ...lagging, client }, { ...LOAD, recoveryMs: 3000, ...patience(['catch-up']) });
+  expect([record.cutOff, checkOf(record, 'availability')?.verdict]).toEqual([undefined, 'invalid']);
 });
 
 it('a schedule gives up nothing', async () => {
