@@ -6,13 +6,13 @@ import type { TestedSetup } from '../../results/store/setup.js';
 import type { TryResult } from '../../results/store/strategy-states.js';
 import { checkerStoryOf } from '../../results/story/checker-story.js';
 import {
+  checkOfFailure,
   type FailureId,
   failureIn,
   findingOf,
   firstFailureOf,
   nameOf,
   sameFailure,
-  sameName,
   showsFailure,
 } from '../../results/verdict/failure.js';
 import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
@@ -142,7 +142,7 @@ function whyUnjudged(record: RunRecord, { operations, hasCrashed }: RunEvents, f
   if (error) return error.message;
   const other = firstFailureOf(record);
   if (cutOff) return other ? `the run ended at ${nameOf(other)}` : 'the run was cut off';
-  const own = checks.find(({ checker }) => sameName(checker, failure.checker));
+  const own = checkOfFailure(checks, failure);
   if (own?.verdict === 'invalid' && (hasCrashed || !hasOnlyOtherReports(record, failure)))
     return `the run had ${nameOf(other ?? { rule: 'another violation', checker: own.checker })}`;
   if (own?.verdict === 'unknown') return `the check ${own.checker} could not decide`;

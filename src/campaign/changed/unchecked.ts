@@ -4,7 +4,7 @@ import type { MarkReason } from '../../core/contracts/marks.js';
 import type { AssertionType } from '../../core/history/assertions.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import type { TestedSetup } from '../../results/store/setup.js';
-import { type FailureId, isFindingOf, sameName } from '../../results/verdict/failure.js';
+import { checkOfFailure, type FailureId, isFindingOf, sameName } from '../../results/verdict/failure.js';
 import { EXCUSE_RULES } from '../../results/verdict/reasons.js';
 
 /** The adapter has withdrawn a promise, and the system does what it did before. */
@@ -28,7 +28,7 @@ export function whyUnchecked(
       : `the assertion ${failure.place === undefined ? '' : `"${failure.place}" `}was never evaluated`;
   const lost = failedOn?.configuration?.sanitizers?.find((each) => !configuration?.sanitizers?.includes(each));
   if (lost && sameName(failure.rule, 'sanitizer-report')) return `this build lacks ${lost}`;
-  const own = checks.find(({ checker }) => sameName(checker, failure.checker));
+  const own = checkOfFailure(checks, failure);
   // A run lists this check only if it has found something.
   if (!own) return sameName(failure.checker, LIVELOCK_CHECK) ? undefined : `the check ${failure.checker} did not run`;
   const { checker, caveat, isPartial, summary, marked = [] } = own;

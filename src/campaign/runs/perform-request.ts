@@ -8,7 +8,6 @@ import type { ResultsStore } from '../../results/store/results.js';
 import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
 import { checkerStoryOf } from '../../results/story/checker-story.js';
 import { caveatsOfRun } from '../../results/verdict/caveats.js';
-import { failedWorkloadsOf } from '../../results/verdict/failed-workloads.js';
 import { findingsOf, verdictSentences } from '../../results/verdict/findings.js';
 import { setAsideKnownFailures } from '../../results/verdict/known-findings.js';
 import { actionsNeverTakenIn } from '../../results/verdict/never-taken.js';
@@ -211,7 +210,6 @@ function summaryOf(
   // That a stopped run left checks out says nothing about the campaign.
   const isStopped = isLate || isInterrupted(run);
   const checks = reading.news.checks.filter(({ caveat, marked }) => !isStopped || marked || caveat === 'warning');
-  const failedWorkloads = failedWorkloadsOf(record);
   const summary = {
     ...run,
     options: {
@@ -225,7 +223,6 @@ function summaryOf(
     ...(request.number && { number: request.number }),
     ...(!judgesService && { judgesService }),
     failures,
-    ...(failedWorkloads.length > 0 && { failedWorkloads }),
     ...(later.length > 0 && { later }),
     ...(occurrences.length > 0 && { occurrences }),
     ...(observes === 'moments' && { placed }),

@@ -22,6 +22,8 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { TrueAssertions } from '../../results/store/strategy-states.js';
 import type { TimeSpent } from '../../results/store/time-spent.js';
 import type { SignTallies } from '../../results/store/unusual.js';
+import { workloadNamesOf } from '../../results/store/workload-choice.js';
+import { failedWorkloadsOf } from '../../results/verdict/failed-workloads.js';
 import { type FailureId, firstFailureOf } from '../../results/verdict/failure.js';
 import { causeNameOf, verdictSentences } from '../../results/verdict/findings.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
@@ -45,7 +47,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** The failures that the campaign attributes to this run. */
   readonly failures: readonly FailureId[];
   /** The workloads whose checkers found a violation. Crashes, logs, liveness and traces belong to none. */
-  readonly failedWorkloads?: string[];
+  readonly failedWorkloads?: string[] | undefined;
   /** In an exploration, whose `failures` have no places: the same failures with their places. */
   readonly placed?: readonly FailureId[];
   /** The known failures that occurred, as indexes into the request's list. */
@@ -143,17 +145,21 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     ...run.checks.map(({ facts }) => ('foreign' in facts && Number(facts.consumed)) || 0),
   );
   const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
+  const [workloads, failedWorkloads] = [workloadNamesOf(run.options), failedWorkloadsOf(run)];
   return {
     runId: run.id,
     ...matrixCellOf(run.options, title),
+    ...(workloads.length > 1 && { workloads }),
+    ...(failedWorkloads.length > 0 && { failedWorkloads }),
     verdict: run.verdict,
     headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? verdictSentences(run).join(' '),
     ...(cause !== undefined && { cause }),
     ...(failure && { failure }),
     ...(why && { doubt: why }),
     ...(run.reproduced !== undefined && { reproduced: run.reproduced }),
-    checks: run.checks.map(({ checker, verdict, caveat, summary, anomalies: [worst] }) => ({
+    checks: run.checks.map(({ checker, workload, verdict, caveat, summary, anomalies: [worst] }) => ({
       checker,
+      ...(workload && { workload }),
       verdict,
       ...(caveat && { caveat }),
       summary,

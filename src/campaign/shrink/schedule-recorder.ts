@@ -215,7 +215,7 @@ export class ScheduleRecorder {
     return this.invocations.map((event, index) => {
       const atUs = this.dueUs[index] as Micros;
       if (event.isAdded) {
-        const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, workload, ...operation } = event;
+        const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, isAside: _s, workload, ...operation } = event;
         return { atUs, ...(workload && { workload }), operation };
       }
       const { skipped = 0, node, workload = '' } = event;

@@ -7,6 +7,7 @@ import { closestTimings } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { FailingEpisodes } from './episodes.js';
 import { fewerLosses } from './fewer-losses.js';
+import { fewerWorkloads } from './fewer-workloads.js';
 import {
   endAtViolation,
   fewerEpisodes,
@@ -47,6 +48,7 @@ const STAND_INS = 2;
 /** What the run knows of its violation comes before any search. */
 const GUEST_WAYS: SimplificationPlan<ScheduledRun> = {
   ways: [
+    fewerWorkloads(),
     ...[fewerEpisodes, onlyInvolvedKeys, schedules.fewerNemeses, schedules.fewerFaults, schedules.earlierEnd(1)],
     ...[fewerLosses, schedules.lessTime, schedules.fewerNodes, onlyInvolvedClients, schedules.fewerOperations],
     ...[fewerOptions<ScheduledRun>('systemOptions'), schedules.milderFaults],
@@ -59,7 +61,7 @@ const GUEST_WAYS: SimplificationPlan<ScheduledRun> = {
 
 /** These leave the operations and the gaps between faults, which other timeouts may need. */
 const FEWER_FAULTS: SimplificationPlan<ScheduledRun> = {
-  ways: [fewerEpisodes, schedules.fewerNemeses, schedules.fewerFaults, endAtViolation],
+  ways: [fewerWorkloads(), fewerEpisodes, schedules.fewerNemeses, schedules.fewerFaults, endAtViolation],
   tries: { simpler: 1 },
   timings: closestTimings,
   idlePasses: 1,

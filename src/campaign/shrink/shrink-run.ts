@@ -15,6 +15,7 @@ import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { attemptToReproduce, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
+import { fewerWorkloads } from './fewer-workloads.js';
 import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';
 import { shrinkSteps } from './shrink-steps.js';
 import type { ShrinkTimeBudget } from './shrink-time.js';
@@ -45,7 +46,13 @@ const LEAD_IN_MS = 5000;
 const OPTIONS: ShrinkStage<RunOptions> = {
   // Ordered by how much time each simplification saves in all later runs.
   ways: [
-    ...[options.earlierEnd, options.fewerNemeses, options.halved('timeLimitMs', 250), options.fewerNodes],
+    ...[
+      fewerWorkloads(),
+      options.earlierEnd,
+      options.fewerNemeses,
+      options.halved('timeLimitMs', 250),
+      options.fewerNodes,
+    ],
     ...[options.fewerOptions('workloadOptions'), options.fewerOptions('systemOptions')],
     ...[options.halved('concurrency', 1), options.halved('rate', 5), options.oneRound],
   ],
@@ -57,6 +64,7 @@ const OPTIONS: ShrinkStage<RunOptions> = {
 
 const SIMULATED_SCHEDULE: ShrinkStage<ScheduledRun> = {
   ways: [
+    fewerWorkloads(),
     ...[schedules.earlierEnd(1), schedules.fewerNemeses, schedules.lessTime, schedules.fewerFaults],
     ...[schedules.fewerNodes, schedules.fewerOperations],
     ...[options.fewerOptions<ScheduledRun>('systemOptions'), schedules.milderFaults],
@@ -91,7 +99,12 @@ const VALUES: ShrinkStage<ScheduledRun> = {
   idlePasses: 1,
 };
 
-const FEWER_FAULTS = [schedules.earlierEnd(3000), schedules.fewerNemeses, schedules.fewerFaults];
+const FEWER_FAULTS = [
+  fewerWorkloads<ScheduledRun>(),
+  schedules.earlierEnd(3000),
+  schedules.fewerNemeses,
+  schedules.fewerFaults,
+];
 
 const LESS_TIME_AND_LOAD: readonly Simplification<ScheduledRun>[] = [
   schedules.laterStart(LEAD_IN_MS),
@@ -121,7 +134,7 @@ const WAITING_SCHEDULE: ShrinkStage<ScheduledRun> = {
  */
 const WAITING_OPTIONS: ShrinkStage<RunOptions> = {
   ...WAITING_SCHEDULE,
-  ways: [options.fewerNemeses, options.halved('timeLimitMs', 2 * LEAD_IN_MS), options.fewerNodes],
+  ways: [fewerWorkloads(), options.fewerNemeses, options.halved('timeLimitMs', 2 * LEAD_IN_MS), options.fewerNodes],
   tries: { given: 16, simpler: 8 },
   idlePasses: 1,
 };

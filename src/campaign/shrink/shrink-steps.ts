@@ -2,6 +2,7 @@ import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { FailingRun } from './attempt.js';
+import { fewerWorkloads } from './fewer-workloads.js';
 import { endAtViolation } from './involved.js';
 import { type ShrinkEnvironment, type ShrinkStage, shrink } from './shrinker.js';
 import { shorterLists } from './simpler-schedules.js';
@@ -19,6 +20,7 @@ const SCRIPT: ShrinkStage<RunOptions> = {
   ...BUDGET,
   tries: { given: 4, simpler: 2 },
   ways: [
+    fewerWorkloads(),
     {
       name: 'fewer steps',
       candidates: ({ options, record }) =>

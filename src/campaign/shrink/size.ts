@@ -1,5 +1,6 @@
 import { msFromUs } from '../../core/kernel/units.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import { workloadNamesOf } from '../../results/store/workload-choice.js';
 import { SHORT_STORY_STEPS } from '../../results/story/fewer-steps.js';
 import type { FailingRun } from './attempt.js';
 import { strengthOf } from './milder-faults.js';
@@ -23,7 +24,8 @@ export function complexityOf(
 ): number {
   const { schedule, nemeses, nodes, timeLimitMs, concurrency, rate } = options;
   const chosen = Object.keys(options.systemOptions).length + Object.keys(options.workloadOptions).length;
-  const cluster = 2 * nodes + chosen / 2 + timeLimitMs / 10_000 + Math.log2(concurrency * rate) / 100;
+  const others = workloadNamesOf(options).length - 1;
+  const cluster = 2 * nodes + others + chosen / 2 + timeLimitMs / 10_000 + Math.log2(concurrency * rate) / 100;
   if (schedule === undefined) {
     const endless = nemeses.filter((nemesis) => !('rounds' in nemesis.options));
     // Penalize a violation after the end of the load: it makes a long story, which no schedule can shorten.
@@ -66,6 +68,7 @@ export function isSmallerRun(shrunk: FailingRun, original: FailingRun): boolean 
       load,
       nodes,
       concurrency,
+      workloadNamesOf(scheduled).length,
       Object.keys(systemOptions).length,
       countDiskLosses(record),
     ];

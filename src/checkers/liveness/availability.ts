@@ -6,6 +6,7 @@ import {
   type OperationRef,
 } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../../core/history/events.js';
+import { isAside } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 import { HealthTracker } from './health.js';
@@ -117,6 +118,7 @@ export class Availability implements ProgressRule {
   }
 
   observe(event: RunEvent): void {
+    if (isAside(event)) return;
     switch (event.kind) {
       case 'phase':
         this.phases.set(event.phase, event.timeUs);

@@ -1,5 +1,6 @@
 import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { isAside } from '../../core/history/events.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -102,6 +103,7 @@ export class HealedMajorityChecker implements ProgressRule {
   }
 
   observe(event: RunEvent): void {
+    if (isAside(event)) return;
     switch (event.kind) {
       case 'phase':
         this.isLoading = event.phase === 'load';

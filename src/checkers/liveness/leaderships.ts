@@ -1,4 +1,5 @@
 import type { RunEvent, StatusEvent } from '../../core/history/events.js';
+import { isAside } from '../../core/history/events.js';
 import { reportsLeading } from '../../core/history/leaders.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -30,6 +31,7 @@ export class LeaderTracker {
   constructor(private readonly health: HealthTracker) {}
 
   observe(event: RunEvent): void {
+    if (isAside(event)) return;
     if (event.kind === 'phase' && event.phase === 'setup') this.setUpUs = event.timeUs;
     if (event.kind === 'status' && reportsLeading(event.node, event.status)) this.observeLeader(event);
     if (event.kind === 'ok' && readOrUpdateOf(event) === 'update') {

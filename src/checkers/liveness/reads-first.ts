@@ -7,6 +7,7 @@ import type {
   RunEvent,
   StatusEvent,
 } from '../../core/history/events.js';
+import { isAside } from '../../core/history/events.js';
 import { reportsLeading } from '../../core/history/leaders.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -93,6 +94,7 @@ export class BlockedReadsCheck {
   }
 
   observe(event: RunEvent): void {
+    if (isAside(event)) return;
     switch (event.kind) {
       case 'phase':
         this.isJudging = event.phase === 'recovery' && !this.hasRead;

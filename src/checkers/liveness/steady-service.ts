@@ -2,6 +2,7 @@ import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { isAside } from '../../core/history/events.js';
 import { lifetimeMsOf } from '../../core/history/lifetime.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
@@ -235,6 +236,7 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   observe(event: RunEvent): void {
+    if (isAside(event)) return;
     if (this.machine) this.observeMachine(this.machine, event);
     this.observeTcp(event.timeUs);
     switch (event.kind) {

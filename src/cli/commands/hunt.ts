@@ -10,7 +10,7 @@ import { findPlugin, requireCampaignPlugins, traitsOf } from '../../run/catalogu
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { maxRealTimeRuns } from '../../run/machine/admission-control.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
-import { bugsFlag, workloadFlag } from '../flags/campaign-flags.js';
+import { bugsFlag, workloadsFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';
 import { memoryFlag, repeatedNight } from '../flags/memory-flag.js';
 import { parsePluginSpecs } from '../flags/parse-plugins.js';
@@ -33,7 +33,7 @@ export function addHuntCommand(program: Command, session: Session): void {
       '--changed-since <revision>',
       'list the functions that have changed since this git revision, or in this file with a unified diff, and whether each ran; --bugs is then only read',
     ),
-    workloadFlag(),
+    workloadsFlag(),
     new Option(
       '--nemesis <names>',
       'inject only these faults, such as partition:shape=bridge,kill; options that you do not set vary (default: all nemeses, including your own)',

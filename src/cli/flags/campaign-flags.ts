@@ -3,7 +3,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Shard } from '../../results/store/campaign-record.js';
 import { type KnownFailures, readKnownFailures } from '../../results/store/known-failures.js';
 import { seedFlag } from './load-flags.js';
-import { parsePluginSpec } from './parse-plugins.js';
+import { parsePluginSpec, parseWorkloads } from './parse-plugins.js';
 import { resultsFlag } from './results-flag.js';
 import { badValueError, durationFlag, integerFlag } from './typed-flags.js';
 
@@ -58,12 +58,20 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
     .addHelpOption(new Option('-h, --help', 'show this help'));
 }
 
-/** `--workload` of a certification or a hunt. */
+/** `--workload` of a certification. */
 export function workloadFlag(): Option {
   return new Option(
     '--workload <name>',
     'use this workload in every run, such as register:keys=3 (default: all workloads that the system can run; lin-kv for a Maelstrom node)',
   ).argParser((text) => parsePluginSpec('workload', text));
+}
+
+/** `--workload` of a hunt, which takes several. */
+export function workloadsFlag(): Option {
+  return new Option(
+    '--workload <names>',
+    'use these workloads in every run, such as register:keys=3,watch (default: all workloads that the system can run; lin-kv for a Maelstrom node)',
+  ).argParser(parseWorkloads);
 }
 
 /** `--verbose` of a command that prints a campaign. */

@@ -3,7 +3,7 @@ import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { markColoursOf } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { isWrongAnswer, worstFindingsFirst } from '../../results/verdict/findings.js';
-import { type CheckLabel, checkLabelOf } from '../../results/verdict/marks.js';
+import { type CheckLabel, checkLabelOf, checkNameOf } from '../../results/verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ONLY_NOTE } from '../../results/verdict/status-alone.js';
 import { describeMarked } from '../../results/words/describe-caveats.js';
 import { docsHintForChecks } from '../docs/hints.js';
@@ -17,7 +17,7 @@ export function verdictWord(mark: CheckLabel): string {
 export function printChecks(checks: readonly CheckResult[], session: Session): void {
   const harm = worstFindingsFirst({ checks: [...checks] }).find(isWrongAnswer);
   for (const check of new Set([...checks.filter(({ checker }) => checker === harm?.checker), ...checks])) {
-    session.print(`  ${verdictWord(checkLabelOf(check))} ${check.checker}: ${check.summary}`);
+    session.print(`  ${verdictWord(checkLabelOf(check))} ${checkNameOf(check, checks)}: ${check.summary}`);
     printAnomalies(check.anomalies, session);
     for (const text of describeMarked(check)) session.print(`    ${text}`);
   }

@@ -45,7 +45,7 @@ export type DoubtReason = (typeof DOUBT_REASONS)[number];
 export interface CheckResult {
   /** The checker's name: `linearizability`, `raft-safety`, `availability`, … */
   readonly checker: string;
-  /** In a run with several workloads: the one whose operations it has judged. The run sets it. */
+  /** The workload whose checker this is. The run sets it, if it has several workloads or the verdict is `invalid`. */
   readonly workload?: string;
   readonly verdict: Verdict;
   /** Only with the verdict `valid`. It changes the check's mark, and neither the run's verdict nor the exit code. */
@@ -241,6 +241,8 @@ export interface OperationRef {
  */
 export interface Checker {
   readonly name: string;
+  /** Assay sets it in a run with several workloads, whose checkers may have the same name. */
+  readonly workload?: string | undefined;
   /** `history`: operations, faults, phases and the nodes' status. `trace`: the protocol steps that the nodes recorded. */
   readonly reads: 'history' | 'trace';
   /** Without a class, the checker is left out of a run that is cut off, and the run says so. */
@@ -285,6 +287,11 @@ export type CheckerClass = (typeof CHECKER_CLASSES)[number];
 export function idleChecker(name: string, why: string): Checker {
   const conclude = (): CheckResult => notJudged(name, why);
   return { name, reads: 'history', class: 'safety', observe: () => {}, hasViolation: () => false, conclude };
+}
+
+/** Whether the result is this checker's. */
+export function isResultOf({ name, workload }: Checker, result: Pick<CheckResult, 'checker' | 'workload'>): boolean {
+  return name === result.checker && (workload === undefined || workload === result.workload);
 }
 
 /** A plugin that copies a built-in checker copies its `class` too. Its own `isSafety: false` overrides that. */

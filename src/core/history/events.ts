@@ -57,6 +57,8 @@ export interface InvokeEvent extends Operation {
   readonly dueUs?: Micros;
   /** In a run with several workloads: the one that it belongs to. */
   readonly workload?: string;
+  /** See {@link isAside}. */
+  readonly isAside?: true;
   /** Whether the run added it, as an audit adds reads. Otherwise the workload drew it. */
   readonly isAdded?: true;
   /** Whether the workload took fresh keys just before it drew this one. */
@@ -70,6 +72,8 @@ export interface CompletionEvent extends Operation {
   readonly timeUs: Micros;
   readonly process: ProcessId;
   readonly error?: string;
+  /** See {@link isAside}. */
+  readonly isAside?: true;
   /** The node that answered, if the client knows it. */
   readonly node?: NodeId;
 }
@@ -256,6 +260,14 @@ export interface TcpWait {
 /** Whether the event is an invocation or a completion. */
 export function isOperation(event: RunEvent): event is OperationEvent {
   return event.kind === 'invoke' || event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info';
+}
+
+/**
+ * Whether the event is of an operation that a cluster may serve while it commits nothing, such as a watch, in a run whose
+ * other workloads have real updates. It must not count as service, or it would hide that those updates are stuck.
+ */
+export function isAside(event: RunEvent): boolean {
+  return isOperation(event) && event.isAside === true;
 }
 
 /** The fields of a value. Whatever is not an object has none. */

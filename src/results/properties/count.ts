@@ -12,6 +12,7 @@ import { claimsOf, plainClaim } from './claims.js';
 interface Judgement {
   readonly claim: Claim;
   readonly checker: string;
+  readonly workload: string | undefined;
   readonly outcome: Outcome;
   readonly lacks?: string | undefined;
   readonly violations: readonly string[];
@@ -35,7 +36,7 @@ export function countProperties(run: JudgedRun, standing: Standing = {}): Proper
 }
 
 function judgementsOf(check: Check, claims: readonly Claim[]): Judgement[] {
-  const { checker, verdict, anomalies, marked = [] } = check;
+  const { checker, workload, verdict, anomalies, marked = [] } = check;
   const kinds = verdict !== 'invalid' ? [] : anomalies.length > 0 ? anomalies.map(({ kind }) => kind) : [checker];
   const breaks = ({ brokenBy }: Claim, kind: string): boolean =>
     brokenBy ? brokenBy.includes(kind) : !claims.some((other) => other.brokenBy?.includes(kind));
@@ -47,6 +48,7 @@ function judgementsOf(check: Check, claims: readonly Claim[]): Judgement[] {
     return {
       claim,
       checker,
+      workload,
       violations,
       excused,
       ...(violations.length > 0 ? { outcome: 'broken' } : outcomeOf(check, claim)),
@@ -95,7 +97,14 @@ function countOf(alike: readonly Judgement[], { hasVerdict = true, isKnown }: St
   const isVoid = !hasVerdict && decisive.outcome !== 'undecided';
   const { outcome, lacks } = isVoid && decisive.outcome !== 'unchecked' ? WITHOUT_VERDICT : decisive;
   const { name, statement, link, evidence } = decisive.claim;
-  const evidenceIf = (wanted: Outcome) => (outcome === wanted ? { [evidence.unit]: evidence.count } : {});
+  // Different workloads have different operations, so their evidence adds up.
+  const ofOthers = alike.filter(
+    (each) =>
+      each.workload && decisive.workload && each.workload !== decisive.workload && each.outcome === decisive.outcome,
+  );
+  const counts = [...new Map(ofOthers.map((each) => [each.workload, each.claim.evidence])).values(), evidence];
+  const evidenceIf = (wanted: Outcome) =>
+    outcome === wanted ? sumByName(counts.map(({ unit, count }) => ({ [unit]: count }))) : {};
   return {
     name,
     statement,

@@ -5,7 +5,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { nameOf } from '../verdict/failure.js';
 import { preventsValidVerdict } from '../verdict/judge.js';
 import { describeKnown, listedFailures, verdictForCi } from '../verdict/known.js';
-import { type CheckLabel, checkLabelOf } from '../verdict/marks.js';
+import { type CheckLabel, checkLabelOf, checkNameOf } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../verdict/status-alone.js';
 import { byReason, byVerdict, countRuns, describeTally, tallyOf } from '../verdict/tally.js';
 import { verdictOfBug } from '../verdict/with-bugs.js';
@@ -33,7 +33,7 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
   const cases = run.checks.map((check): Case => {
     const stories = check.anomalies.map((anomaly) => [anomaly.title, ...anomaly.story.map(indented)].join('\n'));
     return {
-      name: `${test}: ${check.checker}`,
+      name: `${test}: ${checkNameOf(check, run.checks)}`,
       className,
       verdict: checkLabelOf(check),
       message: check.summary,
@@ -127,7 +127,9 @@ function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[
       `replay: ${run.replay}`,
     ].join('\n'),
   });
-  const cases = run.checks.map((check) => caseOf(check.checker, checkLabelOf(check), check.summary, check.story));
+  const cases = run.checks.map((check) =>
+    caseOf(checkNameOf(check, run.checks), checkLabelOf(check), check.summary, check.story),
+  );
   const isExplained = run.verdict === 'valid' || run.checks.some(({ verdict }) => verdict === run.verdict);
   return isExplained ? cases : [...cases, caseOf('run', run.verdict, run.headline)];
 }

@@ -14,7 +14,7 @@ import {
   type Finding,
   worstFindingsFirst,
 } from '../verdict/findings.js';
-import { type CheckLabel, checkLabelOf } from '../verdict/marks.js';
+import { type CheckLabel, checkLabelOf, checkNameOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { describeMarked } from '../words/describe-caveats.js';
 import { openingSentencesOf } from '../words/describe-reproduced.js';
@@ -81,10 +81,10 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
 
   if (run.checks.length > 0)
     lines.push('', ...renderProperties(propertiesOfRun(run), { ...style, columns }, MOST_PROPERTY_LINES), '');
-  const width = Math.max(...run.checks.map(({ checker }) => checker.length));
+  const width = Math.max(...run.checks.map((check) => checkNameOf(check, run.checks).length));
   for (const check of run.checks) {
     const mark = checkLabelOf(check);
-    const head = `${SIGNS[mark]} ${check.checker.padEnd(width)}  `;
+    const head = `${SIGNS[mark]} ${checkNameOf(check, run.checks).padEnd(width)}  `;
     lines.push(hangingIndent(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
     for (const text of describeMarked(check))
       lines.push(colors.dim(hangingIndent(' '.repeat(head.length), text, columns)));

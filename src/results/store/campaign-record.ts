@@ -149,6 +149,10 @@ export const campaignRunSchema = z.object({
   /** "register × partition (sim)": the cell of the matrix. */
   title: z.string(),
   workload: z.string(),
+  /** The names in `workload`, if it has several. */
+  workloads: z.array(z.string()).optional(),
+  /** The workloads whose checkers found a violation. Crashes, logs, liveness and traces belong to none. */
+  failedWorkloads: z.array(z.string()).optional(),
   nemesis: z.string(),
   backend: z.string(),
   seed: z.number().int().nonnegative(),
@@ -177,6 +181,7 @@ export const campaignRunSchema = z.object({
   checks: z.array(
     z.object({
       checker: z.string(),
+      workload: checkResultSchema.shape.workload,
       verdict: verdictSchema,
       caveat: checkResultSchema.shape.caveat,
       summary: z.string(),

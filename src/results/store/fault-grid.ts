@@ -20,6 +20,8 @@ const gridEntrySchema = z.object({
   runs: natural,
   /** The confirmed faults of that kind. */
   faults: natural,
+  /** Those of them that also count for an earlier workload of the same run. */
+  shared: natural.optional(),
   /** The failure of the first of these runs. */
   failure: failureSchema.optional(),
   /** The first few that had a folder. The campaign may have deleted them since. */
@@ -46,8 +48,10 @@ export function sumOfGrids(grids: readonly (readonly GridEntry[] | undefined)[])
 
 function joined(first: GridEntry, later: GridEntry): GridEntry {
   const runIds = [...(first.runIds ?? []), ...(later.runIds ?? [])].slice(0, MOST_RUN_IDS);
+  const shared = (first.shared ?? 0) + (later.shared ?? 0);
   return {
     ...first,
+    ...(shared > 0 && { shared }),
     runs: first.runs + later.runs,
     faults: first.faults + later.faults,
     ...(runIds.length > 0 && { runIds }),

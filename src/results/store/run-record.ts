@@ -86,7 +86,7 @@ export const coverageCountSchema = coverageClassSchema.extend({ times: z.number(
 
 export const checkResultSchema = z.object({
   checker: z.string(),
-  /** In a run with several workloads: the one whose operations it has judged. */
+  /** The workload whose checker this is, if the run has several or the verdict is `invalid`. */
   workload: z.string().optional(),
   verdict: verdictSchema,
   /** Why a valid check gets no check mark: it had nothing to judge, or saw something suspicious. */

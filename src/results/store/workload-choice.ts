@@ -21,10 +21,11 @@ export function combineWorkloads(parts: readonly WorkloadChoice[]): WorkloadChoi
 /** The inverse of {@link combineWorkloads}. */
 export function workloadsOf(run: WorkloadChoice): WorkloadChoice[] {
   const names = workloadNamesOf(run);
-  return names.map((workload) => ({
-    workload,
-    workloadOptions: names.length > 1 ? optionsOfPart(workload, run.workloadOptions) : run.workloadOptions,
-  }));
+  const { workload: whole, workloadOptions: all } = run;
+  // An option of none of the parts also shows that the comma belongs to one name.
+  const isOne = names.length < 2 || Object.keys(all).some((name) => !names.some((each) => name.startsWith(`${each}.`)));
+  if (isOne) return [{ workload: whole, workloadOptions: all }];
+  return names.map((workload) => ({ workload, workloadOptions: optionsOfPart(workload, all) }));
 }
 
 export function workloadNamesOf({ workload, usersPlugins }: Named): string[] {

@@ -4,6 +4,7 @@ import {
   type CheckResult,
   classOf,
   findingsIn,
+  isResultOf,
   LIKELY_CAUSE,
   type MarkedFinding,
 } from '../../core/contracts/checker.js';
@@ -34,7 +35,7 @@ function withClass(check: CheckResult, { checkers = [] }: RunFacts): CheckResult
   const { checker, verdict, reason = 'undecided' } = check;
   if (verdict !== 'unknown' || reason !== 'undecided') return check;
   const isSafety =
-    isEachPlaceDistinct(checker) || checkers.some((each) => each.name === checker && classOf(each) === 'safety');
+    isEachPlaceDistinct(checker) || checkers.some((each) => isResultOf(each, check) && classOf(each) === 'safety');
   return isSafety ? { isSafety, ...check } : check;
 }
 

@@ -1,6 +1,6 @@
 // What the checkers can still say of a run that was cut off.
 import { LIVENESS_CHECKS, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
-import { type Checker, type CheckResult, classOf, notJudged } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, classOf, isResultOf, notJudged } from '../../core/contracts/checker.js';
 import type { Wait } from '../../core/contracts/waits.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
@@ -33,13 +33,18 @@ const AWAITED: Readonly<Record<Wait, string>> = {
 const OF_LOAD: readonly string[] = [...STANDSTILL_CHECKS, 'steady-service'];
 
 /** Whether the check needs the end that the run lacks. */
-export function needsMissingEnd({ checker, verdict }: CheckResult, { cut, checkers = [] }: RunEnding): boolean {
+export function needsMissingEnd(check: CheckResult, { cut, checkers = [] }: RunEnding): boolean {
+  const { checker, verdict } = check;
   if (!cut || (cut.reason === 'standstill' && verdict === 'invalid' && OF_LOAD.includes(checker))) return false;
-  return checkers.some((each) => each.name === checker && classOf(each) !== 'safety');
+  return checkers.some((each) => isResultOf(each, check) && classOf(each) !== 'safety');
 }
 
-export function leftOutResult({ checker, marked }: CheckResult): CheckResult {
-  return { ...notJudged(checker, 'the run was cut off before its end'), ...(marked && { marked }) };
+export function leftOutResult({ checker, workload, marked }: CheckResult): CheckResult {
+  return {
+    ...notJudged(checker, 'the run was cut off before its end'),
+    ...(workload && { workload }),
+    ...(marked && { marked }),
+  };
 }
 
 /** The check that keeps a run from being valid if it was cut off. Empty if it was not. */

@@ -36,6 +36,16 @@ export function anomaliesOf(failure: FailureId, checks: RunRecord['checks']): Ru
   );
 }
 
+/** The check that judges this failure. If several workloads have it, the one that is least in order. */
+export function checkOfFailure(
+  checks: RunRecord['checks'],
+  { checker }: FailureId,
+): RunRecord['checks'][number] | undefined {
+  const same = checks.filter((check) => sameName(check.checker, checker));
+  const having = (verdict: string) => same.find((check) => check.verdict === verdict);
+  return having('invalid') ?? having('unknown') ?? same.find(({ caveat, marked }) => caveat ?? marked) ?? same[0];
+}
+
 /** Keeps only the fields that identify the failure. */
 export function failureOf({ rule, checker, place }: FailureId): FailureId {
   return { rule, checker, ...(place !== undefined && { place }) };
@@ -85,7 +95,7 @@ export function keyFailuresOf({ checks }: Pick<RunRecord, 'checks'>): FailureId[
   const findings = findingsOf(checks);
   const [cause] = findings;
   if (cause === undefined) return [firstFailureOf({ checks }) ?? []].flat();
-  const worst = checks.find(({ checker }) => checker === cause.checker)?.anomalies[0];
+  const worst = checks.find(({ checker, anomalies }) => checker === cause.checker && anomalies[0])?.anomalies[0];
   const seen = findings.find(({ anomaly }) => anomaly.operations.length > 0);
   return findings
     .filter(

@@ -30,14 +30,19 @@ export interface Finding {
  * see the result.
  */
 export function findingsOf(checks: readonly Check[]): Finding[] {
-  const findings = checks.flatMap(({ checker, anomalies, facts }) => {
-    const kinds = groupBy(anomalies, ({ kind, place }) => (isEachPlaceDistinct(checker) ? `${kind} ${place}` : kind));
-    return [...kinds.values()].map((alike): Finding => {
-      const [anomaly, ...others] = sortByTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
-      const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
-      return { checker, anomaly, others, times: Math.max(alike.length, typeof counted === 'number' ? counted : 0) };
-    });
-  });
+  // Several workloads may have the same checker. A rule that they all break is one finding.
+  const findings = [...groupBy(checks, (check) => (check.workload ? check.checker : check)).values()].flatMap(
+    (same) => {
+      const { checker, facts } = same[0] as Check;
+      const anomalies = same.flatMap((check) => check.anomalies);
+      const kinds = groupBy(anomalies, ({ kind, place }) => (isEachPlaceDistinct(checker) ? `${kind} ${place}` : kind));
+      return [...kinds.values()].map((alike): Finding => {
+        const [anomaly, ...others] = sortByTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
+        const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
+        return { checker, anomaly, others, times: Math.max(alike.length, typeof counted === 'number' ? counted : 0) };
+      });
+    },
+  );
   return sortByTime(findings, ({ anomaly }) => anomaly);
 }
 
@@ -142,7 +147,7 @@ export function causeNameOf({ verdict, checks, error }: Judged): string | undefi
 function effectOf(cause: Finding, later: readonly Finding[], checks: readonly Check[]): Anomaly | undefined {
   const seen = later.find(({ anomaly }) => anomaly.operations.length > 0);
   if (seen || cause.anomaly.operations.length > 0) return seen?.anomaly;
-  const worst = checks.find(({ checker }) => checker === cause.checker)?.anomalies[0];
+  const worst = checks.find(({ checker, anomalies }) => checker === cause.checker && anomalies[0])?.anomalies[0];
   return worst?.kind === cause.anomaly.kind ? undefined : worst;
 }
 

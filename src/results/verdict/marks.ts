@@ -6,6 +6,7 @@ export type CheckLabel = Verdict | Caveat;
 
 interface Check {
   readonly checker: string;
+  readonly workload?: string | undefined;
   readonly verdict: Verdict;
   readonly caveat?: Caveat | undefined;
   readonly summary: string;
@@ -22,6 +23,12 @@ export function checkLabelOf({ verdict, caveat, summary }: Omit<Check, 'checker'
   return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
 }
 
+/** A check's name among those of its run: "linearizability", or with several workloads "linearizability (append)". */
+export function checkNameOf({ checker, workload }: Check, all: readonly Check[]): string {
+  const hasOthers = workload && all.some((other) => other.workload && other.workload !== workload);
+  return hasOthers ? `${checker} (${workload})` : checker;
+}
+
 /** The summary of a check that warns, without the figures that the evidence check puts before its warnings. */
 export function warningOf(summary: string): string {
   return summary.replace(/^Evidence: .*?\. /, '');
@@ -30,7 +37,7 @@ export function warningOf(summary: string): string {
 /** What a valid verdict does not cover: "Warning from reported-status: …", "Not checked, or only in part: catch-up." */
 export function describeCaveats(checks: readonly Check[]): string[] {
   const having = (mark: CheckLabel) => checks.filter((check) => checkLabelOf(check) === mark);
-  const unjudged = having('not-judged').map(({ checker }) => checker);
+  const unjudged = having('not-judged').map((check) => checkNameOf(check, checks));
   return [
     ...having('warning').map(({ checker, summary }) => `Warning from ${checker}: ${warningOf(summary)}`),
     ...(unjudged.length > 0 ? [`Not checked, or only in part: ${enumerated(unjudged)}.`] : []),

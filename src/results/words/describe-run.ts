@@ -1,5 +1,6 @@
 import { count, enumerated } from '../../core/kernel/count.js';
 import { countEpisodes, hasScriptedScenarios, type RunRecord } from '../store/run-record.js';
+import { workloadNamesOf } from '../store/workload-choice.js';
 
 /** "raft (reads=follower)" */
 export function nameWithOptions(name: string, options: Readonly<Record<string, unknown>>): string {
@@ -12,7 +13,7 @@ export function nameWithOptions(name: string, options: Readonly<Record<string, u
 /** "register under partition, kill" */
 export function describeScenario(run: Pick<RunRecord, 'options'>): string {
   const names = [...new Set(faultSources(run.options))];
-  return `${run.options.workload} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
+  return `${workloadNamesOf(run.options).join(', ')} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
 }
 
 /** Where a run's faults come from: its nemeses, or "a schedule of 3 faults". */

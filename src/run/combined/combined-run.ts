@@ -2,10 +2,14 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { Client } from '../../core/contracts/client.js';
 import type { UnknownLimit, WorkloadContext, WorkloadRun } from '../../core/contracts/workload.js';
 import type { Operation, Outcome } from '../../core/history/events.js';
+import { onlyReads } from '../../core/history/only-reads.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import { firstKeyOf, type KeySpace } from './key-space.js';
 import { checkersOfPart } from './part-checkers.js';
+
+/** These need no commit, although the checks of liveness take everything but `read` for an update. */
+const NO_UPDATES: readonly string[] = ['watch', 'discover', 'renew', 'hold'];
 
 /** One workload of a run that has several. */
 export interface Part {
@@ -96,6 +100,12 @@ export class CombinedRun implements WorkloadRun {
     return (
       parts.find(({ keys }) => keys.prefix && key.startsWith(keys.prefix)) ?? parts.find(({ keys }) => !keys.prefix)
     );
+  }
+
+  /** Whether the operation's success says nothing about updates, and a part with `readsOf` has some that do. */
+  isAside(operation: Operation): boolean {
+    const { f } = operation;
+    return this.readsOf !== undefined && (NO_UPDATES.includes(f) || (f === 'txn' && onlyReads(operation)));
   }
 
   /**

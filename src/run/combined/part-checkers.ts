@@ -22,6 +22,7 @@ export function checkersOfPart(
   const labelled = (result: CheckResult): CheckResult => ({ ...result, workload: name });
   return requireCheckers(name, run.checkers()).map((checker) => ({
     name: checker.name,
+    workload: name,
     reads: checker.reads,
     class: classOf(checker),
     interimCheck: checker.interimCheck,

@@ -25,6 +25,7 @@ const HEAP_LOOK = 0xfff;
  */
 export class IsolatedChecker implements Checker {
   readonly name: string;
+  readonly workload: Checker['workload'];
   readonly reads: Checker['reads'];
   readonly class: Checker['class'];
   readonly hasViolation: Checker['hasViolation'];
@@ -37,9 +38,14 @@ export class IsolatedChecker implements Checker {
   /** The checker's bound `observe`: looking it up for each event would cost more than the call. */
   private readonly forward: (event: RunEvent) => void;
 
-  constructor(private readonly checker: Checker) {
+  /** @param owner the workload that has made the checker, if one has */
+  constructor(
+    private readonly checker: Checker,
+    private readonly owner?: string,
+  ) {
     this.forward = checker.observe.bind(checker);
     this.name = checker.name;
+    this.workload = checker.workload;
     this.reads = checker.reads;
     this.class = classOf(checker);
     if (this.class !== undefined && !CHECKER_CLASSES.includes(this.class))
@@ -74,6 +80,12 @@ export class IsolatedChecker implements Checker {
 
   /** @throws AssayError `plugin` if the checker failed, `harness` if the user interrupted the run */
   async conclude(budgetMs: number, signal?: AbortSignal): Promise<CheckResult> {
+    const result = await this.result(budgetMs, signal);
+    const workload = this.workload ?? (result.verdict === 'invalid' ? this.owner : undefined);
+    return workload === undefined ? result : { ...result, workload };
+  }
+
+  private async result(budgetMs: number, signal: AbortSignal | undefined): Promise<CheckResult> {
     if (this.failure !== undefined) throw this.failed('in observe', this.failure);
     if (this.isStopped) return outOfMemoryResult(this.name, count(this.events, 'event'));
     const result = await this.withinBudget(budgetMs, signal).catch((error) => {

@@ -94,7 +94,9 @@ export function createWorkloadAndCheckers(
   ];
   return {
     workload: run,
-    checkers: checkers.map((checker) => new IsolatedChecker(checker)),
+    checkers: checkers.map(
+      (checker) => new IsolatedChecker(checker, ofWorkload.includes(checker) ? workload.name : undefined),
+    ),
     crashes: ofCrashes,
     liveness,
     commands,

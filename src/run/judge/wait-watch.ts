@@ -2,6 +2,7 @@ import { type ReadOrUpdate, readOrUpdateOf } from '../../checkers/liveness/avail
 import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import type { Wait } from '../../core/contracts/waits.js';
 import type { NodeStatus, Operation, RunEvent } from '../../core/history/events.js';
+import { isAside } from '../../core/history/events.js';
 import type { QuiescenceEvent } from '../../core/history/liveness-events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -44,6 +45,7 @@ export class WaitWatch {
 
   /** Call it after the liveness checks have seen the event. Returns the wait that is overdue now, if any. */
   observe(event: RunEvent): Wait | undefined {
+    if (isAside(event)) return undefined;
     switch (event.kind) {
       case 'phase':
         this.isJudging = event.phase !== 'setup' && event.phase !== 'end';

@@ -67,7 +67,7 @@ export interface ClientLoadContext {
   /** Whether {@link ClientLoad.ask} leaves the choice of the node to the client. Default: false. */
   readonly keepsNodes?: boolean;
   /** Only in a run with several workloads. */
-  readonly combined?: Pick<CombinedRun, 'partOf' | 'partToSearch'> | undefined;
+  readonly combined?: Pick<CombinedRun, 'partOf' | 'partToSearch' | 'isAside'> | undefined;
 }
 
 /** Draws an operation. In a run with several workloads, it may be told which one to ask. */
@@ -443,6 +443,7 @@ export class ClientLoad {
     const event = invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined);
     const part = this.context.combined?.partOf(operation);
     if (part) event.workload = part.name;
+    if (this.context.combined?.isAside(operation)) event.isAside = true;
     recorder.record(origin ? { ...event, ...origin } : event);
     invokeOperation(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
   }
@@ -454,7 +455,8 @@ export class ClientLoad {
     const { operation, invokedUs, done } = invocation;
     worker.outstanding = undefined;
     worker.node = answer.type === 'info' ? undefined : answer.node;
-    recorder.record(completionEvent(worker.process, operation, clock.nowUs(), answer));
+    const event = completionEvent(worker.process, operation, clock.nowUs(), answer);
+    recorder.record(this.context.combined?.isAside(operation) ? { ...event, isAside: true } : event);
     onOutcome(operation, answer, invokedUs);
     if (answer.type === 'info') {
       void closeClient(worker.client);

@@ -99,11 +99,10 @@ export class Clients {
     const { operationTimeoutMs: timeoutMs, schedule } = options;
     const skip = (skipped: Operation) => this.tellWorkload(skipped, { type: 'fail', error: 'not in the schedule' });
     const invoked = (operation: Operation): Operation => {
-      this.recovery.onInvoke(operation);
+      if (!this.combined?.isAside(operation)) this.recovery.onInvoke(operation);
       return operation;
     };
-    const combined = workload instanceof CombinedRun ? workload : undefined;
-    const common = { clock, recorder, skip, combined, onOutcome: this.onOutcome };
+    const common = { clock, recorder, skip, combined: this.combined, onOutcome: this.onOutcome };
     const all = countClientProcesses(options);
     // Other workloads keep leases or locks alive, which takes their steady load.
     const spares = options.lean && runHas(options, 'sparesRequests') && workload.readsOf !== undefined;
@@ -169,6 +168,10 @@ export class Clients {
     };
   }
 
+  private get combined(): CombinedRun | undefined {
+    return this.run.workload instanceof CombinedRun ? this.run.workload : undefined;
+  }
+
   /** Renews the workload's keys whenever one has too many unknown outcomes for its checker. */
   private leaveFullKeys(load: ClientLoad): void {
     const { workload, plan, hooks } = this.run;
@@ -184,9 +187,12 @@ export class Clients {
   }
 
   private readonly onOutcome = (operation: Operation, answer: Answer, invokedUs: Micros): void => {
-    if (answer.type === 'ok') this.recovery.onSuccess(operation, invokedUs);
-    if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
-    this.run.hooks.emit('onOutcome', operation, answer, invokedUs);
+    // Recovery, triggers and audits all take a success for a sign that the cluster serves.
+    if (!this.combined?.isAside(operation)) {
+      if (answer.type === 'ok') this.recovery.onSuccess(operation, invokedUs);
+      if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
+      this.run.hooks.emit('onOutcome', operation, answer, invokedUs);
+    }
     this.tellWorkload(operation, answer);
   };
 

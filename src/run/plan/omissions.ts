@@ -3,6 +3,7 @@ import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { describePlace } from '../../core/ports/places.js';
+import { optionsOfPart } from '../../results/store/workload-choice.js';
 import { partsOf } from '../combined/combined-workload.js';
 import { isAuditNemesis, type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
@@ -43,7 +44,10 @@ function unusedOptions(plan: RunPlan): string[] {
     );
   return [
     ...unused(`system ${system.name}`, system, plan.systemOptions, options.systemOptions),
-    ...unused(`workload ${workload.name}`, workload, plan.workloadOptions, options.workloadOptions),
+    ...partsOf(workload).flatMap((part) => {
+      const own = (all: Record<string, unknown>) => (part === workload ? all : optionsOfPart(part.name, all));
+      return unused(`workload ${part.name}`, part, own(plan.workloadOptions), own(options.workloadOptions));
+    }),
     ...nemeses.flatMap(({ nemesis, options: parsed, spec }) =>
       unused(`nemesis ${nemesis.name}`, nemesis, parsed, spec.options),
     ),

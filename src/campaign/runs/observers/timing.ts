@@ -112,7 +112,7 @@ export class TimingMeter {
     if (invokedUs >= this.calmFromUs && this.firstSuccessUs !== undefined) this.answersUs.push(timeUs - invokedUs);
     this.firstSuccessUs ??= timeUs - (this.loadUs ?? 0);
     // Only an update that was invoked after the cut ends the outage. Nodes may answer reads without a leader.
-    if (this.outageFromUs === undefined || invokedUs < this.outageFromUs || onlyReads(event)) return;
+    if (this.outageFromUs === undefined || invokedUs < this.outageFromUs || onlyReads(event) || event.isAside) return;
     if (node !== undefined && node === this.cutOff && !this.hasSuccessor) return;
     this.outagesUs.push(timeUs - this.outageFromUs);
     this.outageFromUs = undefined;

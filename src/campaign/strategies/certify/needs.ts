@@ -8,7 +8,7 @@ import type {
   CampaignRun,
   Shard,
 } from '../../../results/store/campaign-record.js';
-import { workloadNameOf } from '../../../results/verdict/grid-entries.js';
+import { testedWorkloadsOf } from '../../../results/verdict/grid-entries.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { ALL_STANDARD_SCENARIOS } from '../../../scenarios/standard.js';
 import { isOfShard } from '../../loop/campaign.js';
@@ -32,7 +32,7 @@ export function missingEvidenceOf(
   const hardly = undertestedFaultKinds(faults, valid).map(({ kind }) => kind);
   const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
   const episodesOf = (name: string) =>
-    sum(valid, (run) => (workloadNameOf(run.workload) === name ? (run.episodes ?? 0) : 0));
+    sum(valid, (run) => (testedWorkloadsOf(run).includes(name) ? (run.episodes ?? 0) : 0));
   const kinds = faults.flatMap((each) => each.kinds);
   const isUnplayed = (name: string) => scenarios?.unplayed.includes(name) && !scenarios.impossible.includes(name);
   return {

@@ -1,5 +1,6 @@
 import { type CampaignRecord, storedRunsOf } from '../../store/campaign-record.js';
 import { type GridEntry, NO_FAULT, RUN_OUTCOMES, sumOfGrids } from '../../store/fault-grid.js';
+import { workloadNamesOf } from '../../store/workload-choice.js';
 import { nameOf, sameFailure } from '../../verdict/failure.js';
 import { gridEntriesOf, workloadNameOf } from '../../verdict/grid-entries.js';
 import { tallyOfLists } from '../../verdict/tally.js';
@@ -34,9 +35,12 @@ export function testedGridsOf(campaign: CampaignRecord): TestedGrid[] {
     const earlier = faultsOutsideGrid(campaign);
     if (entries.length + earlier.size === 0) return [];
     const intended = intendedOn(campaign, backend);
-    const workloads = [
-      ...new Set([...(entries.length > 0 ? intended.workloads : []), ...entries.map((each) => each.workload)]),
-    ];
+    const tested = entries.map((each) => each.workload);
+    // A hunt may have been given several workloads under one name.
+    const meant = intended.workloads.flatMap((workload) =>
+      tested.includes(workload) ? [workload] : workloadNamesOf({ workload }),
+    );
+    const workloads = [...new Set([...(entries.length > 0 ? meant : []), ...tested])];
     const faults = new Set([...intended.faults, ...entries.map(({ fault }) => fault), ...earlier.keys()]);
     const rows = inShownOrder(faults).map((fault) => {
       const own = entries.filter((entry) => entry.fault === fault);
@@ -70,7 +74,7 @@ function listedEntries(campaign: CampaignRecord, backend: string): GridEntry[] {
     const { options, counts } = run;
     if (options.backend !== backend || !counts) return [];
     return tallyOfLists({ ...none, varied: [run] }).map((row) =>
-      gridEntriesOf({ workload: options.workload, counts }, row),
+      gridEntriesOf({ workload: options.workload, workloads: workloadNamesOf(options), counts }, row),
     );
   });
   return sumOfGrids([...listed, ...randomized]);
@@ -79,7 +83,8 @@ function listedEntries(campaign: CampaignRecord, backend: string): GridEntry[] {
 /** The confirmed faults, by kind, of the runs that an older version made in a search. It did not record their workloads. */
 function faultsOutsideGrid({ search }: CampaignRecord): Map<string, number> {
   const faults = new Map(Object.entries(search?.faultKinds ?? {}));
-  for (const entry of search?.grid ?? []) faults.set(entry.fault, (faults.get(entry.fault) ?? 0) - entry.faults);
+  for (const entry of search?.grid ?? [])
+    faults.set(entry.fault, (faults.get(entry.fault) ?? 0) - entry.faults + (entry.shared ?? 0));
   return new Map([...faults].filter(([, left]) => left > 0));
 }
 

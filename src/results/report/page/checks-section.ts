@@ -2,7 +2,7 @@ import { grouped } from '../../../core/kernel/count.js';
 import { groupBy } from '../../../core/kernel/maps.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { propertiesOfRun } from '../../properties/table.js';
-import { checkLabelOf } from '../../verdict/marks.js';
+import { checkLabelOf, checkNameOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
 import { camelCaseToWords } from './camel-case.js';
 import { foldedSection } from './folded-section.js';
@@ -15,7 +15,7 @@ export function checksSection({ run }: RunView): Markup {
   const properties = propertiesOfRun(run);
   const rows = run.checks.map(
     (check) => html`<tr>
-<th scope="row">${check.checker}</th>
+<th scope="row">${checkNameOf(check, run.checks)}</th>
 <td class="nowrap">${verdictBadge(checkLabelOf(check))}</td>
 <td>${check.summary}<div class="checkfacts">${Object.entries(check.facts)
       .map(([name, fact]) => factText(name, fact))
