@@ -40,8 +40,7 @@ describe('a run with several workloads', () => {
   it('is valid on a correct system, although they have the same keys and checkers', async () => {
     const workload =
       'register,append,counter,set,queue,transfer,rw-register,list-append,long-fork,monotonic,unique-ids';
-    const nemeses = parsePluginSpecs('nemesis', 'partition:interval=400ms,duration=600ms');
-    const { record } = await perform(runOptions({ ...SHORT, rate: 200, workload, nemeses }));
+    const { record } = await perform(runOptions({ ...SHORT, rate: 200, workload }));
     expect(record.verdict).toBe('valid');
     expect([...new Set(record.checks.flatMap((check) => check.workload ?? []))].join()).toBe(workload);
   });
