@@ -62,6 +62,29 @@ const campaignLayers = CAMPAIGN_FOLDERS.map((folder, index) => ({
   to: { path: '^src/campaign/', pathNot: `^src/campaign/(${CAMPAIGN_FOLDERS.slice(0, index + 1).join('|')})/` },
 }));
 
+/** The parts of src/campaign/planner from bottom to top. Each may import only those before it. */
+const PLANNER_PARTS = [
+  '(requirement|run-overlap|source|suite)\\.ts',
+  'memory/',
+  'search\\.ts',
+  'clusters/',
+  'follow-ups/',
+  'sources/',
+  'scheduler/',
+  'planner\\.ts',
+];
+
+const plannerLayers = PLANNER_PARTS.map((part, index) => ({
+  name: `planner-part-${index + 1}-imports-down`,
+  comment: 'A part of src/campaign/planner may import only the parts below it (src/campaign/planner/README.md).',
+  severity: 'error',
+  from: { path: `^src/campaign/planner/${part}` },
+  to: {
+    path: '^src/campaign/planner/',
+    pathNot: `^src/campaign/planner/(${PLANNER_PARTS.slice(0, index + 1).join('|')})`,
+  },
+}));
+
 /** Folders of src that may import spec/. */
 const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'systems/plugin', 'run/recordings'];
 
@@ -71,6 +94,7 @@ module.exports = {
   forbidden: [
     ...layers,
     ...campaignLayers,
+    ...plannerLayers,
     {
       name: 'campaign-has-its-folders',
       comment: 'Each file of src/campaign belongs in one of the folders that src/campaign/README.md lists.',

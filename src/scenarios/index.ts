@@ -9,6 +9,7 @@ import { FAULTS_DURING_CATCH_UP, RECONFIGURED_LAGGARDS } from './laggards.js';
 import { drawLeaderSuccessions, UNDER_PARTIAL_LOADS } from './leader-changes.js';
 import * as members from './member-changes.js';
 import * as mixing from './mixing.js';
+import * as sessions from './open-sessions.js';
 import * as operators from './operations.js';
 import { OUTAGES } from './outages.js';
 import { AFTER_ACKNOWLEDGEMENTS, AFTER_VOTES } from './promises.js';
@@ -17,6 +18,7 @@ import { HALTED_MEMBER_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './rare
 import * as scripted from './scripted-scenarios.js';
 import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS, SECOND_FAULTS } from './second-faults.js';
 import { ALL_STANDARD_SCENARIOS, LATE_MESSAGES } from './standard.js';
+import { drawStorm, STORMS } from './storms.js';
 import { TEST_COMMAND_FAULTS } from './test-commands.js';
 import { TRAITORS } from './traitors.js';
 import { LASTING_TWINS, TWINS } from './twins.js';
@@ -64,6 +66,10 @@ const MIXING: readonly ScenarioDefinition[] = [
  */
 // biome-ignore format: a table
 const ALONE: readonly ScenarioDefinition[] = [
+  { name: 'a storm',                         source: STORMS,             weight: 0,   needs: ['episodes'],  variants: drawStorm },
+  { name: 'a paused leader misses a snapshot', source: 'other-workloads', weight: 0,  needs: ['episodes', 'successor'], steps: sessions.THROUGH_SNAPSHOT },
+  { name: 'busy clients at a lagging node',  source: 'other-workloads',  weight: 0,   needs: ['episodes', 'successor'], steps: sessions.BUSY_WITH_LAGGARD },
+  { name: 'a leader that hangs',             source: 'other-workloads',  weight: 0,   needs: ['episodes', 'successor'], steps: sessions.HANGING_LEADER },
   { name: 'other long faults',               source: 'lasting-faults',   weight: 20,  needs: [],            variants: OUTAGES, drawnIn: ['promised-service'] },
   { name: 'faults while a node catches up',  source: 'lagging-nodes',    weight: 70,  needs: ['successor'], variants: FAULTS_DURING_CATCH_UP, drawnIn: CHEAP },
   { name: 'faults while a node joins',       source: 'lagging-nodes',    weight: 40,  needs: ['leader'],    variants: members.FAULTS_DURING_JOIN, drawnIn: PROGRAMS },

@@ -1,8 +1,8 @@
 import type { Steps } from '../../core/contracts/scenario-steps.js';
-import type { Workload } from '../../core/contracts/workload.js';
 import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { combineWorkloads, type WorkloadChoice, workloadsOf } from '../../run/catalogue/combined-workloads.js';
 import { withSufficientTimeLimit } from '../calibration/calibrate.js';
 import { BASELINE_MS } from '../calibration/server-limits.js';
 import { type AuditCrash, pausesThreads, possibleAuditNemeses, withBareQuorums } from './audits.js';
@@ -10,6 +10,7 @@ import { electionMsOf, SERVER_TEMPOS } from './draw-ranges.js';
 import { type DrawnRun, drawFaults, runPreferencesOf } from './fresh-run.js';
 import { drawLogUniform, formatMs, onlyKnownOptions, optionMsOf } from './option-space.js';
 import type { RunFeasibility } from './possible-runs.js';
+import type { TargetSystem } from './target.js';
 
 type Nemeses = RunOptions['nemeses'];
 
@@ -37,13 +38,17 @@ const RESTARTS = { ofEpisode: 3, from: 2, to: MOST_ROUNDS } as const;
 /** The longest fault and the longest pause, in elections. By then the cluster has reacted, and more time would pass idle. */
 const LONGEST = { fault: 1.7, pause: 0.4 } as const;
 
+/** The limits for a step with `fillsMs`. */
+const WHOLE_TIMES = { faultMs: Infinity, pauseMs: Infinity, rounds: 30 } as const;
+
 /**
- * The load between faults: operations in the time of an election, the same where a node should come to need a snapshot,
- * bounds on their rate, and the clients.
+ * The load between faults: operations in the time of an election, at least where a node should come to need a snapshot,
+ * what each further workload adds to the operations and the clients, bounds on their rate, and the clients.
  */
 const SPARSE = {
   perElection: 2.5,
   outrunningLog: 9,
+  perWorkload: 0.5,
   rates: { from: 0.5, to: 50 },
   clients: { from: 16, to: 22 },
 } as const;
@@ -51,23 +56,10 @@ const SPARSE = {
 /** Few keys, so that few operations meet. A key is retired early, which keeps a lost write visible. */
 const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
 
-/**
- * The `share` of the runs with a steady load, for bugs that need many operations. Some of their episodes are long, because
- * only then can an outage be judged.
- */
-const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
-
 export interface Episode {
   readonly nemeses: Nemeses;
   /** The name of the standard scenario that it plays. */
   readonly scenario?: string | undefined;
-}
-
-interface Settings {
-  /** Whether the episodes are standard scenarios, which leave less to chance. Default: false. */
-  readonly isScript?: boolean;
-  /** How many episodes cost as much as a start of the cluster. Default: 0. */
-  readonly startCost?: number | undefined;
 }
 
 /** Draws the load and the episodes of one run. */
@@ -77,16 +69,17 @@ export class EpisodeDrawer {
   private readonly random: Random;
   private readonly electionMs: number;
   private readonly hasKeys: boolean;
-  private readonly isDense: boolean;
 
-  /** @param first a run with the faults of the first episode. It gives the cluster and the workload. */
+  /**
+   * @param first a run with the faults of the first episode. It gives the cluster and the workloads.
+   * @param isScript whether the episodes are standard scenarios, which leave less to chance
+   */
   constructor(
     private readonly first: DrawnRun,
     private readonly possible: RunFeasibility,
-    private readonly settings: Settings = {},
+    private readonly isScript = false,
   ) {
     const { target } = possible;
-    const { isScript } = settings;
     const { heal: _, ...withoutHeal } = first.run;
     const run = {
       ...(first.run.nemeses.some(pausesThreads) ? withoutHeal : first.run),
@@ -94,16 +87,19 @@ export class EpisodeDrawer {
       nemeses: [],
     };
     const expectedMs = electionMsOf(target.timing ?? {}) * target.slowdownWith(run.systemOptions);
-    const fewKeys = withFewKeys(run, target.workloadOf(run), target.givenOptions.workload?.options);
+    const fewKeys = withFewKeys(run, target);
     this.random = new Random(run.seed).fork('episodes');
     this.electionMs = clamp(SERVER_TEMPOS, expectedMs / BASELINE_MS) * BASELINE_MS;
     this.hasKeys = fewKeys !== undefined;
-    // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
-    this.isDense = !fewKeys || (!isScript && this.random.fork('dense').chance(DENSE.share));
-    const perElection = isScript || first.hasTinyLimits ? SPARSE.outrunningLog : SPARSE.perElection;
-    const load = !this.isDense && {
+    const further = SPARSE.perWorkload * (workloadsOf(run).length - 1);
+    const perElection = Math.max(
+      SPARSE.perElection + further,
+      isScript || first.hasTinyLimits ? SPARSE.outrunningLog : 0,
+    );
+    // Workloads without keys keep leases, locks or watches alive, which takes a steady load if they are alone.
+    const load = fewKeys && {
       rate: Math.round(10 * clamp(SPARSE.rates, (1000 * perElection) / this.electionMs)) / 10,
-      concurrency: Math.round(drawLogUniform(this.random.fork('clients'), SPARSE.clients)),
+      concurrency: Math.round(further + drawLogUniform(this.random.fork('clients'), SPARSE.clients)),
       ...fewKeys,
     };
     this.run = withSufficientTimeLimit({ ...run, ...load }, target.catalogue);
@@ -130,22 +126,25 @@ export class EpisodeDrawer {
     const { target } = this.possible;
     const random = this.random.fork(`episode ${index + 1}`);
     const tempo = target.scale.tempo(random, () => electionMs).faults * target.slowdownWith(run.systemOptions);
-    const isLong = this.isDense && index % DENSE.longEvery === 1;
-    const lengthMs = electionMs * (isLong ? DENSE.elections : drawLogUniform(random, ELECTIONS));
     const limits = {
-      lengthMs,
-      faultMs: isLong ? lengthMs : LONGEST.fault * electionMs,
+      lengthMs: electionMs * drawLogUniform(random, ELECTIONS),
+      faultMs: LONGEST.fault * electionMs,
       pauseMs: LONGEST.pause * electionMs,
-      restarts: Math.round(clamp(RESTARTS, RESTARTS.ofEpisode / (this.settings.startCost ?? 0))),
+      rounds: MOST_ROUNDS,
+      restarts: Math.round(clamp(RESTARTS, RESTARTS.ofEpisode / (target.startCost ?? 0))),
     };
-    return drawFaults(target, schedule, tempo, random, run.systemOptions).nemeses.map((each) => fitted(each, limits));
+    return drawFaults(target, schedule, tempo, random, run.systemOptions).nemeses.map((each, step) => {
+      const { fillsMs } = schedule[step] ?? {};
+      if (fillsMs === undefined) return fitted(each, limits);
+      return fitted(each, { ...limits, ...WHOLE_TIMES, lengthMs: tempo * fillsMs });
+    });
   }
 
   /** Adds the nemeses of the episode's audit. */
   async audited(faults: Nemeses, crash: AuditCrash): Promise<Nemeses> {
     const { run, possible } = this;
     const bare =
-      this.hasKeys && (await withBareQuorums(faults, run, possible, this.settings.isScript ? undefined : this.random));
+      this.hasKeys && (await withBareQuorums(faults, run, possible, this.isScript ? undefined : this.random));
     return bare || [...faults, ...(await possibleAuditNemeses(crash, run, possible))];
   }
 }
@@ -175,32 +174,32 @@ export async function withEpisodes<Own extends Episode>(
   return { run: await possible.withEvidence({ ...whole, audits: true }), episodes: kept };
 }
 
-/**
- * The workload's options for a sparse load. Undefined if it has no keys that it retires.
- *
- * @param chosen the options that the user gave
- */
-export function withFewKeys(
-  { workloadOptions }: RunOptions,
-  { options }: Workload,
-  chosen: RunOptions['workloadOptions'] = {},
-): Pick<RunOptions, 'workloadOptions'> | undefined {
-  const few = onlyKnownOptions(options, SPARSE_KEYS);
-  return 'keys' in few && 'uses' in few ? { workloadOptions: { ...workloadOptions, ...few, ...chosen } } : undefined;
+/** The options for a sparse load. Undefined if no workload of the run has keys that it retires. */
+export function withFewKeys(run: WorkloadChoice, target: TargetSystem): WorkloadChoice | undefined {
+  const parts = workloadsOf(run).map((part) => {
+    const few = onlyKnownOptions(target.workloadOf(part).options, SPARSE_KEYS);
+    return { ...part, few: 'keys' in few && 'uses' in few ? few : undefined };
+  });
+  if (parts.every(({ few }) => !few)) return undefined;
+  const { workload, workloadOptions } = combineWorkloads(
+    parts.map(({ few, ...part }) => ({ ...part, workloadOptions: { ...part.workloadOptions, ...few } })),
+  );
+  return { workload, workloadOptions: { ...workloadOptions, ...target.givenOptions.workload?.options } };
 }
 
 /** Gives the nemesis as many rounds as fit into an episode of this length. */
 function fitted(
   { options, ...nemesis }: Nemeses[number],
-  { lengthMs, faultMs, pauseMs, restarts }: Record<'lengthMs' | 'faultMs' | 'pauseMs' | 'restarts', number>,
+  limits: Record<'lengthMs' | 'faultMs' | 'pauseMs' | 'rounds' | 'restarts', number>,
 ): Nemeses[number] {
+  const { lengthMs, faultMs, pauseMs } = limits;
   // These keep the cluster busy for as long as they last, or are the background for other faults.
   const staysNew =
     nemesis.name === 'packet' || options.kind === 'slow' || options.shape === 'funnel' || 'follow' in options;
-  const wishedMs = options.duration === 'any' ? faultMs : optionMsOf(options.duration);
-  const durationMs = Math.min(wishedMs, lengthMs, staysNew ? lengthMs : faultMs);
+  const wishedMs = options.duration === 'any' ? Math.min(faultMs, lengthMs) : optionMsOf(options.duration);
+  const durationMs = Math.min(wishedMs, staysNew ? Math.max(lengthMs, faultMs) : faultMs);
   const intervalMs = Math.min(optionMsOf(options.interval), pauseMs);
-  const most = nemesis.name === 'kill' || nemesis.name === 'power' ? restarts : MOST_ROUNDS;
+  const most = nemesis.name === 'kill' || nemesis.name === 'power' ? limits.restarts : limits.rounds;
   const rounds = clamp({ from: 1, to: most }, Math.round(lengthMs / (durationMs + intervalMs)));
   const pace = { duration: formatMs(durationMs), interval: formatMs(intervalMs) };
   // A step of a scripted scenario plays one round.

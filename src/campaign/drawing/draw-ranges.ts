@@ -251,6 +251,6 @@ export function episodeRanges(timing?: Calibration): DrawRanges {
     // A server has few runs, so each takes the size that has had the least of its share.
     sizes: [3, 5, 3, 7, 3, 4, 3, 5, 3],
     moreNodes: [0, 2, 0, 4, 0, 1, 0, 2, 0],
-    shares: { tinyLimits: 0.55, majorityFirst: 0.5 },
+    shares: { tinyLimits: 0.75, majorityFirst: 0.2 },
   };
 }

@@ -105,21 +105,13 @@ export class RunDrawer {
     });
   }
 
-  /**
-   * A run with one episode for each of these standard scenarios.
-   *
-   * @param startCost see {@link crashShare}. The last audit always has a crash.
-   */
-  async drawScenarios(
-    scenarios: readonly StandardScenario[],
-    seed: number,
-    startCost?: number,
-  ): Promise<RunWithEpisodes> {
+  /** A run with one episode for each of these standard scenarios. The last audit always has a crash. */
+  async drawScenarios(scenarios: readonly StandardScenario[], seed: number): Promise<RunWithEpisodes> {
     const possible = await this.possible();
     const first = await (scenarios[0] ? this.drawScenario(scenarios[0], seed) : this.firstPossible(seed));
-    const drawer = new EpisodeDrawer(first, possible, { isScript: true, startCost });
+    const drawer = new EpisodeDrawer(first, possible, true);
     // Standard scenarios get twice as many crashes as other episodes.
-    const crashesEvery = Math.round(1 / (2 * crashShare(startCost)));
+    const crashesEvery = Math.round(1 / (2 * crashShare(this.target.startCost)));
     const episodes: Episode[] = [];
     for (const [index, { name, variants }] of scenarios.entries()) {
       const crash = (scenarios.length - 1 - index) % crashesEvery === 0 ? 'unsynced' : 'none';

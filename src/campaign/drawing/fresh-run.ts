@@ -7,6 +7,7 @@ import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { EARLY_BREAK_NAME } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { combineWorkloads, type WorkloadChoice } from '../../run/catalogue/combined-workloads.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { drawOffered } from '../../run/plan/offers.js';
 import { BASELINE_MS } from '../calibration/server-limits.js';
@@ -115,27 +116,16 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
   const waits =
     target.judgesHeals && !hasDefaults && (wishes.mayStick ?? random.fork('heal').chance(scale.shares.majorityFirst));
   const isBusy = wishes.isBusy && takesHighestRate(workload);
-  const hasBoundaries = system.takesAnyJson && !hasDefaults && random.fork('values').chance(SHARES.boundaryValues);
-  const variety = { share: scale.workloadShare, durations: NARROW_SPREAD, numbers: NARROW_SPREAD };
+  const group = givenOptions.episodes && target.workloadGroups.find((all) => all.includes(workload));
+  const parts = (group || [workload]).map((each) =>
+    drawWorkloadOptions(target, each, { isBusy, hasDefaults, faultTempo }, group ? random.fork(each.name) : random),
+  );
   return {
     system: system.name,
     systemOptions,
     backend: target.backend,
     nodes: target.drawsSizes ? target.nearestSize(wishes.nodes ?? outline.nodes) : outline.nodes,
-    workload: workload.name,
-    workloadOptions: {
-      ...drawOffered(workload, system, random.fork('offered')),
-      ...(isBusy && workload.atHighestRate),
-      ...drawOptions(workload.options, random.fork('workload options'), variety),
-      ...drawLifetimes(
-        workload,
-        { electionMs: faultTempo * BASELINE_MS, recoveryMs: scale.recoveryMs },
-        random.fork('lives'),
-      ),
-      ...onlyKnownOptions(workload.options, scale.workloadOptions),
-      ...(hasBoundaries && onlyKnownOptions(workload.options, { values: 'boundary' })),
-      ...givenOptions.workload?.options,
-    },
+    ...combineWorkloads(parts),
     nemeses,
     timeLimitMs,
     recoveryMs: scale.recoveryMs,
@@ -149,6 +139,31 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
     ...scale.limits,
     ...wishes.fixes,
     seed: 0,
+  };
+}
+
+function drawWorkloadOptions(
+  { system, scale, givenOptions }: TargetSystem,
+  workload: Workload,
+  { isBusy, hasDefaults, faultTempo }: { isBusy: boolean | undefined; hasDefaults: boolean; faultTempo: number },
+  random: Random,
+): WorkloadChoice {
+  const hasBoundaries = system.takesAnyJson && !hasDefaults && random.fork('values').chance(SHARES.boundaryValues);
+  // Any run with episodes may have a busy one.
+  const isRacing = isBusy || (givenOptions.episodes && random.fork('racing').chance(0.5));
+  const variety = { share: scale.workloadShare, durations: NARROW_SPREAD, numbers: NARROW_SPREAD };
+  const pace = { electionMs: faultTempo * BASELINE_MS, recoveryMs: scale.recoveryMs };
+  return {
+    workload: workload.name,
+    workloadOptions: {
+      ...drawOffered(workload, system, random.fork('offered')),
+      ...(isRacing && workload.atHighestRate),
+      ...drawOptions(workload.options, random.fork('workload options'), variety),
+      ...drawLifetimes(workload, pace, random.fork('lives')),
+      ...onlyKnownOptions(workload.options, scale.workloadOptions),
+      ...(hasBoundaries && onlyKnownOptions(workload.options, { values: 'boundary' })),
+      ...givenOptions.workload?.options,
+    },
   };
 }
 

@@ -4,7 +4,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { drawLogUniform, formatMs } from './option-space.js';
 
 /** The life of a watch or a lease, in elections. An episode takes two to four. */
-export const LIFETIME_IN_ELECTIONS = { from: 2, to: 12 } as const;
+const LIFETIME_IN_ELECTIONS = { from: 2, to: 12 } as const;
 
 /** A lease may block its lock, and each new leader renews it. So it gets only this share of the time for recovery. */
 const RECOVERY_SHARE = 1 / 6;
@@ -23,12 +23,10 @@ function lifeOf(option: z.ZodType): 'watch' | 'lease' | undefined {
   return of === 'watch' || of === 'lease' ? of : undefined;
 }
 
-export function hasLifetimes({ options }: Workload): boolean {
-  return Object.values(options.shape).some(lifeOf);
-}
-
-/** The options with which the workload's watches and leases last so many elections, unless they do by default. */
-export function lifetimeOptionsOf({ options }: Workload, pace: Pace, elections: number): Record<string, string> {
+/** The options that let the workload's watches or leases outlive faults, unless they do by default. */
+export function drawLifetimes({ options }: Workload, pace: Pace, random: Random): Record<string, string> {
+  if (random.chance(USUAL_SHARE)) return {};
+  const elections = drawLogUniform(random, LIFETIME_IN_ELECTIONS);
   const lives: Record<string, string> = {};
   for (const [name, option] of Object.entries(options.shape)) {
     const of = lifeOf(option);
@@ -36,11 +34,4 @@ export function lifetimeOptionsOf({ options }: Workload, pace: Pace, elections: 
     if (of && lifeMs > Number(option.safeParse(undefined).data ?? 0)) lives[name] = formatMs(lifeMs);
   }
   return lives;
-}
-
-/** Lets the workload's watches or leases outlive faults. */
-export function drawLifetimes(workload: Workload, pace: Pace, random: Random): Record<string, string> {
-  return random.chance(USUAL_SHARE)
-    ? {}
-    : lifetimeOptionsOf(workload, pace, drawLogUniform(random, LIFETIME_IN_ELECTIONS));
 }

@@ -10,5 +10,5 @@ export function sparseRun(
 ): RunOptions {
   const recoveryMs = Math.max(given.recoveryMs, target.system.runDefaults?.recoveryMs ?? 0);
   const plain = withSufficientTimeLimit({ ...target.plain(given.seed), ...given, recoveryMs }, target.catalogue);
-  return { ...plain, ...withFewKeys(plain, target.workloadOf(plain), target.givenOptions.workload?.options) };
+  return { ...plain, ...withFewKeys(plain, target) };
 }

@@ -1,6 +1,5 @@
 import type { Scenario } from '../../core/contracts/scenario.js';
 import type { Steps } from '../../core/contracts/scenario-steps.js';
-import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
 import { type ClusterShape, isDrawn, variantsOf } from './scenario-table.js';
 
@@ -61,29 +60,4 @@ function scenarioAt(position: number, scenarios: readonly Scenario[]): { scenari
 
 function totalWeight(scenarios: readonly Scenario[]): number {
   return scenarios.reduce((sum, { weight }) => sum + weight, 0);
-}
-
-/** Coverage moves a weight by at most these factors. It starts from `prior` runs, so that one run changes little. */
-const LEARNING = { factors: { from: 0.5, to: 2 }, prior: 1.5 } as const;
-
-/**
- * The table, with more weight for the scenarios that had more than their share in the runs that reached new coverage.
- *
- * @param successes the scenarios of each of those runs
- */
-export function reweighted(
-  scenarios: readonly Scenario[],
-  successes: readonly (readonly string[])[],
-): readonly Scenario[] {
-  const credits = new Map<string, number>();
-  for (const names of successes)
-    for (const name of names) credits.set(name, (credits.get(name) ?? 0) + 1 / names.length);
-  // A scenario without any success may be one that this cluster cannot have, so it takes no share from the others.
-  const total = totalWeight(scenarios.filter(({ name }) => credits.has(name)));
-  if (total === 0) return scenarios;
-  return scenarios.map((scenario) => {
-    const expected = (successes.length * scenario.weight) / total;
-    const factor = ((credits.get(scenario.name) ?? 0) + LEARNING.prior) / (expected + LEARNING.prior);
-    return { ...scenario, weight: scenario.weight * clamp(LEARNING.factors, factor) };
-  });
 }

@@ -8,6 +8,7 @@ import { clamp } from '../../core/kernel/bounds.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../run/catalogue/catalogue.js';
+import { sharingWith } from '../../run/catalogue/combined-workloads.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
 import { mostFaultyFor } from '../../run/plan/most-faulty.js';
@@ -49,8 +50,11 @@ export class TargetSystem {
   timing: Calibration | undefined;
   /** Whether Assay sees functions of the program. That is assumed until a run shows otherwise. */
   showsFunctions = true;
+  /** How many episodes cost as much as a start of the cluster. Undefined until a run has measured that. */
+  startCost: number | undefined;
   /** Whether a hunt leads the cluster through elections with the conformance suite and with steps by lot. */
   isSteered = false;
+  private groups: (readonly [Workload, ...Workload[]])[] | undefined;
   private areCrashesLimited: boolean | undefined;
 
   constructor(
@@ -117,6 +121,18 @@ export class TargetSystem {
     const { operationTimeoutMs: ownMs = 0 } = this.system.runDefaults ?? {};
     const limits = { operationTimeoutMs: Math.max(RUN_DEFAULTS.operationTimeoutMs, ownMs), ...this.startLimit };
     return runOptions({ system, systemOptions, nodes, ...workload, backend: this.backend, ...limits, seed });
+  }
+
+  /** The workloads that share a run with episodes, the main one first. One that cannot share a cluster has its own group. */
+  get workloadGroups(): readonly (readonly [Workload, ...Workload[]])[] {
+    if (this.groups) return this.groups;
+    this.groups = [];
+    for (const first of [this.workloadOf(this.plain(0)), ...this.workloads]) {
+      const placed = this.groups.flat().map(({ name }) => name);
+      const left = this.workloads.filter(({ name }) => name !== first.name && !placed.includes(name));
+      if (!placed.includes(first.name)) this.groups.push([first, ...sharingWith(first, left, this.system).slice(1)]);
+    }
+    return this.groups;
   }
 
   /** The options that the user gave, and defaults for the others. */

@@ -28,15 +28,20 @@ export function overlapForManyRuns(shards: number): RunOverlap {
 }
 
 /** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. */
-export function overlapForFewRuns(shards: number): RunOverlap {
+export function overlapForFewRuns(shards: number, ahead = 24): RunOverlap {
   // The turns of other shards count as ahead too, and each shard should keep its threads busy.
   return {
     ...overlapForManyRuns(shards),
-    ahead: Math.max(24, SHARES * shards),
+    ahead: Math.max(ahead, SHARES * shards),
     lanes: 1,
     varied: 0.1,
     mostSituations: MAX_COVERAGE_POINTS,
   };
+}
+
+/** Runs with episodes differ much in length. So many keep sixteen threads busy while the oldest is still in progress. */
+export function overlapForEpisodes(shards: number): RunOverlap {
+  return overlapForFewRuns(shards, 36);
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import type { FailureAvoidance } from './avoidance.js';
-import type { EpisodeMemory } from './episodes/memory.js';
-import type { Remembered } from './episodes/remembered.js';
-import type { PlayedScenarios } from './played-scenarios.js';
+import type { FailureAvoidance } from './memory/avoidance.js';
+import type { EpisodeLedger } from './memory/episode-ledger.js';
+import type { PlayedScenarios } from './memory/played-scenarios.js';
+import type { Remembered } from './memory/remembered.js';
 import type { RunOverlap } from './run-overlap.js';
 import type { HuntContext } from './source.js';
 
@@ -14,7 +14,5 @@ export interface Search extends HuntContext {
   readonly remembered: Remembered;
   readonly standard: PlayedScenarios;
   /** Undefined if the runs have no episodes. */
-  readonly episodes: EpisodeMemory | undefined;
-  /** How many turns of a server's opening go to the conformance suite and the lot. */
-  readonly steeredTurns: number;
+  readonly episodes: EpisodeLedger | undefined;
 }

@@ -38,7 +38,7 @@ export class Suite {
     readonly state: SuiteState,
     private readonly faults: readonly FaultKind[],
     private readonly playable: readonly ConformanceCase[],
-    private readonly lotSizes: readonly number[],
+    readonly lotSizes: readonly number[],
   ) {}
 
   /**
@@ -111,9 +111,7 @@ export class Suite {
     return steeredRun(this.drawer, scripts, { nodes: batch[0]?.nodes ?? 0, seed });
   }
 
-  /** @param turn how many runs by lot came before. Their sizes take turns. */
-  runByLot(turn: number, episodes: number, seed: number): Promise<RunOptions> {
-    const nodes = this.lotSizes[turn % this.lotSizes.length] as number;
+  runByLot(nodes: number, episodes: number, seed: number): Promise<RunOptions> {
     return steeredRun(this.drawer, Array(episodes).fill(stepsByLot(nodes, this.faults)), { nodes, seed });
   }
 

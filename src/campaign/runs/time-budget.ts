@@ -1,5 +1,5 @@
 import { type BackendTraits, runsServers } from '../../core/contracts/traits.js';
-import type { RunOptions } from '../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
 
 /** How far a run in progress may overrun the budget: a share of the budget, capped at `mostMs`. */
 const SLACK = { share: 0.04, mostMs: 10_000 } as const;
@@ -78,13 +78,16 @@ export class TimeBudget {
   }
 
   /** Whether a search may begin this run. Its first run begins even if it will be cut off. */
-  admits({ backend, timeLimitMs }: RunOptions, traits: BackendTraits): boolean {
+  admits(run: RunOptions, traits: BackendTraits): boolean {
+    const { backend, timeLimitMs } = run;
+    // A run leaves out the episodes that it has no time for.
+    const neededShare = countEpisodes(run) > 1 ? 0.5 : 1;
     const isFirst = !this.hasBegun;
     this.hasBegun = true;
     if (!this.hasTime()) return false;
     if (isFirst || runsServers(traits)) return true;
     return traits.virtualTime
-      ? (this.usualMs(backend) ?? 0) < this.leftMs()
+      ? neededShare * (this.usualMs(backend) ?? 0) < this.leftMs()
       : timeLimitMs < this.longestLoadMs(backend) + this.slackMs;
   }
 

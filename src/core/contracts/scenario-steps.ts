@@ -16,6 +16,11 @@ export interface ScenarioStep extends RunPreferences {
   readonly pausesMs: Range;
   /** The run lasts for this many faults of the step. Default: the time limit is drawn independently. */
   readonly rounds?: number;
+  /**
+   * In an episode, the step keeps its times, and repeats for about this long, but at least once. Default: its times are
+   * shortened to fit a few elections.
+   */
+  readonly fillsMs?: number;
   /** If set, the times are not scaled. */
   readonly isUnscaled?: true;
   /** If set, an episode leaves the step out. The run of a server has other episodes to spend its time on. */

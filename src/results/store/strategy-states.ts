@@ -158,6 +158,8 @@ export const huntStateSchema = z.object({
         traits: z.array(z.string()),
         /** In a run with episodes: what came with the failure. */
         counts: triggerCountsSchema.optional(),
+        /** The only workload of several that had a violation, unless that is the main one. */
+        workload: z.string().optional(),
         /** The places that the run avoided. */
         avoids: z.array(z.string()).optional(),
       }),

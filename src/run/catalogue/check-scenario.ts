@@ -77,6 +77,7 @@ function stepSchema(): z.ZodType {
       lastsMs: range,
       pausesMs: range,
       rounds: z.number('Write a number that is 0 or more.').min(0).optional(),
+      fillsMs: z.number('Write a number that is 0 or more.').min(0).optional(),
       isUnscaled: flag,
       isSpare: flag,
       isWaitedOut: flag,

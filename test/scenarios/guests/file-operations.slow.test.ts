@@ -2,7 +2,7 @@ import { runOptions } from 'assay';
 import { defineSystem, httpClient, outcomes } from 'assay/plugin';
 import { expect, it } from 'vitest';
 import { drawNemesis } from '../../../src/campaign/drawing/draw-steps.js';
-import { culpritOf, triggersOf, triggersOfKnown } from '../../../src/campaign/planner/causes.js';
+import { culpritOf, triggersOf, triggersOfKnown } from '../../../src/campaign/planner/memory/causes.js';
 import { aimedAtFiles } from '../../../src/campaign/shrink/episodes.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
@@ -210,11 +210,16 @@ it('no crash and no I/O error is aimed at an avoided place', async () => {
 it('a hunt avoids the place of a failure, and its kind of fault only if that does not help', () => {
   const place = 'undone:rename:/db';
   const seen = (places: string[], avoids: string[] = []) =>
-    culpritOf(1, 'stale-read', optionsOf('correct', 'power:episode=1', { avoids }), {
-      times: 2,
-      triggers: [{ name: 'power', near: 2, closest: 2 }],
-      places,
-    });
+    culpritOf(
+      1,
+      'stale-read',
+      { options: optionsOf('correct', 'power:episode=1', { avoids }) },
+      {
+        times: 2,
+        triggers: [{ name: 'power', near: 2, closest: 2 }],
+        places,
+      },
+    );
   const cases = [
     [seen([place]), seen(['lost:/log', place]), seen([place])],
     [seen([]), seen([])],

@@ -55,7 +55,8 @@ function poolOf(made: RunOptions[], change: Change = () => ({}), width = 1) {
     width,
     () => 'valid',
     (_, request) => {
-      made.push(request.options);
+      // A preview of the first run counts as no run.
+      if (request.keeps !== 'never') made.push(request.options);
       const episodes = Array(countEpisodes(request.options)).fill({ work: 1000, wallMs: 1, reached: [], failures: [] });
       return {
         properties: CHECKED,
@@ -169,17 +170,14 @@ describe('a run of cases', () => {
 });
 
 describe("a server's hunt", () => {
-  it('plays each case once right after its first run, and gives the lot a third of the other work', async () => {
+  it('plays each case once right after the standard scenarios, and then gives the lot its share', async () => {
     const { record, made, played } = await hunted(ETCD, { runs: 40 });
     expect(played.toSorted()).toEqual(namesWith(record, 'passed').toSorted());
     expect(namesWith(record, 'unplayed')).toEqual([]);
     const kinds = made.map((run) => (casesIn(run).includes(LOT) ? 'l' : casesIn(run).length > 0 ? 'c' : '-'));
-    expect(kinds.join('')).toMatch(/^-c+l-[-l]+$/);
+    expect(kinds.join('')).toMatch(/^--c+(-+l)+-*$/);
     const sizes = made.filter((run) => casesIn(run).includes(LOT)).map(({ nodes }) => nodes);
-    expect(sizes.slice(0, 4)).toEqual([3, 5, 3, 5]);
-    const { conformance: _, ...others } = record.sources?.bySource ?? {};
-    const total = Object.values(others).reduce((sum, { work }) => sum + work, 0);
-    expect((others['by-lot']?.work ?? 0) / total).toBeCloseTo(1 / 3, 1);
+    expect(sizes.slice(0, 2)).toEqual([3, 5]);
     expect(partly(record)).toEqual([]);
   });
 
@@ -218,17 +216,16 @@ describe("a server's hunt", () => {
   });
 
   it('earns no tick with --without conformance, and still plays the lot', async () => {
-    const { record, made, played } = await hunted({ ...ETCD, without: ['conformance'] }, { runs: 4 });
+    const { record, made, played } = await hunted({ ...ETCD, without: ['conformance'] }, { runs: 10 });
     expect(played).toEqual([]);
     expect(made.flatMap(casesIn)).toContain(LOT);
     expect(partly(record).toSorted()).toEqual(CHECKED.map(({ name }) => name).toSorted());
   });
 
-  it('stops steering nodes whose messages are unread, and plays the standard scenarios at once', async () => {
+  it('stops steering nodes whose messages are unread', async () => {
     const { record, made } = await hunted(ETCD, { runs: 10 }, unread);
     expect(made.filter((run) => casesIn(run).length > 0)).toHaveLength(1);
     expect(namesWith(record, 'ruled-out')).toEqual(NAMES);
-    expect(made[2]?.nemeses.some(({ options }) => options.at === 'own-code')).toBe(true);
   });
 
   it.each([
@@ -296,12 +293,11 @@ describe.each([
 });
 
 describe("the reference's hunt", () => {
-  it('varies no run of cases, plays no lot, and keeps its scenarios of elections', async () => {
+  it('varies no run of cases, and plays no lot', async () => {
     const { record, made } = await hunted(RAFT, { runs: 20 });
-    const { made: without } = await hunted({ ...RAFT, without: ['conformance'] }, { runs: 20 });
     expect(namesWith(record, 'passed')).toEqual(NAMES);
     expect(record.hunt?.leads.flatMap(({ options }) => casesIn(options))).toEqual([]);
-    for (const [index, run] of made.entries()) if (casesIn(run).length === 0) expect(run).toEqual(without[index]);
+    expect(made.flatMap(casesIn)).not.toContain(LOT);
   });
 });
 

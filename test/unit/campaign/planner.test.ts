@@ -6,7 +6,7 @@ import type { SearchOptions } from '../../../src/campaign/loop/search.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
+import { casesIn, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('.');
@@ -43,7 +43,7 @@ describe('the planner', () => {
   it('gives a turn to a scenario that random runs do not draw, unless the cluster cannot have it', async () => {
     const numbersWith = async (more: Partial<Scenario>, without: string[] = []) =>
       (await hunted({ ...RAFT, without }, catalogue, 26, [usual, marked({ source: 'bad-disks', ...more })])).numbers;
-    expect(await numbersWith({ drawnIn: ['servers'] })).toEqual([13, 26]);
+    expect(await numbersWith({ drawnIn: ['servers'] })).toEqual([8, 20]);
     expect(await numbersWith({ needs: ['no-leader'] })).toEqual([]);
     expect(await numbersWith({ weight: 0 }, ['other-scenarios'])).toEqual([]);
   });
@@ -53,10 +53,11 @@ describe('the planner', () => {
     expect(table.map(({ name }) => name)).toContain('traitors');
   });
 
-  it("plays a user's scenario right after the standard ones, and counts its runs", async () => {
-    const { record, numbers } = await hunted(RAFT, withScenario(marked()), 20);
+  it("plays a user's scenario right after the standard ones and the suite, and counts its runs", async () => {
+    const { record, numbers, made } = await hunted(RAFT, withScenario(marked()), 24);
     const { all = [], impossible = [] } = record.hunt?.classics ?? {};
-    expect(numbers[0]).toBe(all.length - impossible.length + 1);
+    const ofCases = made.filter((run) => casesIn(run).length > 0);
+    expect(numbers[0]).toBe(all.length - impossible.length + ofCases.length + 1);
     expect(record.search?.ownScenarios).toEqual({ mine: numbers.length });
   });
 

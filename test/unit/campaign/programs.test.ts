@@ -171,7 +171,7 @@ describe('a hunt of programs', () => {
 
   it('follows up a warning with like runs, and with leaders that get hardly any request', async () => {
     // Few runs have a pause, so a shorter hunt would leave the ratio to chance.
-    const [warned, calm] = [await hunted(true, { runs: 200 }), await hunted(false, { runs: 200 })];
+    const [warned, calm] = [await hunted(true, { runs: 400 }), await hunted(false, { runs: 400 })];
     const paused = ({ options }: RunRequest) => nemesesOf([options]).includes('pause');
     // Only the clients of a sparse load wait so long.
     const starved = ({ options: { nemeses, operationTimeoutMs } }: RunRequest) =>

@@ -116,7 +116,7 @@ describe('a hunt', () => {
 
   it("begins with a standard scenario even if the user's has its name, and then plays the user's", async () => {
     const runs: RunOptions[] = [];
-    await hunt(RAFT, { ...(await recording(await loaded(MARKED, 'a cut-off leader'), runs)), runs: 14 });
+    await hunt(RAFT, { ...(await recording(await loaded(MARKED, 'a cut-off leader'), runs)), runs: 22 });
     expect(runs[0]?.nemeses[0]).toMatchObject({ name: 'partition', options: { shape: 'isolate-leader' } });
     expect(runs.some(isMarked)).toBe(true);
   });

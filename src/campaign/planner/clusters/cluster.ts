@@ -2,7 +2,6 @@ import { differsAtAll } from '../../../core/kernel/program-hash.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { PreviewRun, Strategy } from '../../loop/strategy.js';
-import type { Opening } from '../episodes/opening-steps.js';
 import type { RunOverlap } from '../run-overlap.js';
 import type { HuntContext, Plan, Source } from '../source.js';
 
@@ -10,15 +9,15 @@ import type { HuntContext, Plan, Source } from '../source.js';
 export interface HuntedCluster {
   readonly overlap: RunOverlap;
   readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
-  /** Only if a run has many episodes. */
-  readonly opening?: Opening;
+  /** Only if runs have episodes: the number of the run that measures the cluster. */
+  readonly measuring?: number;
   /** Proposes the runs that measure the cluster, and learns its pace. */
   readonly pace?: ((record: CampaignRecord) => Source) | undefined;
   /** Fits a run to the cluster and the budget. */
   readonly fitted?: ((plan: Plan) => Plan) | undefined;
-  /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
+  /** Whether the run with this number must wait for {@link measure}. */
   awaitsPace?(number: number): boolean;
-  /** Measures the pace if the earlier runs have not. Returns false if that was interrupted. */
+  /** Measures the pace, unless an earlier run has by now. Returns false if that was interrupted. */
   measure?(peek: PreviewRun): Promise<boolean>;
 }
 

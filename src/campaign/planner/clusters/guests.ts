@@ -1,5 +1,4 @@
 import { measureGuests } from '../../drawing/measure-guests.js';
-import { CONTINUATIONS } from '../follow-ups/continuations.js';
 import { overlapForFewRuns } from '../run-overlap.js';
 import type { HuntContext } from '../source.js';
 import { type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './cluster.js';
@@ -19,19 +18,16 @@ export async function guestCluster(hunt: HuntContext): Promise<HuntedCluster> {
   scaleRunsToTiming(hunt, signal.aborted ? state.timing : measured.timing);
   const sizes = new RunShortener(budget);
   sizes.learn(measured.cost);
-  const failing = measured.failing ? [{ options: measured.failing, measures: true }] : [];
+  const failing = measured.failing ? [{ options: measured.failing, measures: true, isFixed: true }] : [];
   return {
     overlap: overlapForFewRuns(hunt.shards),
-    strategy: { measuredMs: budget.spentMs() - fromMs, runsPerTurn: 1 + CONTINUATIONS.length },
+    strategy: { measuredMs: budget.spentMs() - fromMs },
     pace: () => ({
       next: () => failing.shift(),
-      learn(_turn, { isSteered }, [run]) {
-        if (!isSteered && !run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
+      learn(_turn, { isFixed }, [run]) {
+        if (!isFixed && !run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
       },
     }),
-    fitted: (plan) =>
-      plan.options === measured.failing || plan.isSteered
-        ? plan
-        : { ...plan, options: sizes.fitted(plan.options, state.timing) },
+    fitted: (plan) => ({ ...plan, options: sizes.fitted(plan.options, state.timing) }),
   };
 }

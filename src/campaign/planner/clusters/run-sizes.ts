@@ -3,8 +3,8 @@ import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { RunCost } from '../../drawing/measure-guests.js';
 import { formatMs, optionMsOf } from '../../drawing/option-space.js';
+import { isSteady } from '../../drawing/steady-runs.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
-import { isSteady } from '../steady-runs.js';
 
 /**
  * The share of the budget that one run of guests may take: `first` initially, and never more than `most`. In between,

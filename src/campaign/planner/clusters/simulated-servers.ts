@@ -2,11 +2,11 @@ import { countEpisodes } from '../../../results/store/run-record.js';
 import { CUT_OFF_CHECK } from '../../../results/verdict/cut-off-checks.js';
 import { findPlugin } from '../../../run/catalogue/catalogue.js';
 import { CalibrationCache } from '../../calibration/cache.js';
+import { firstRun } from '../../drawing/first-run.js';
 import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
-import { type Opening, openingOf } from '../episodes/opening-steps.js';
-import { overlapForFewRuns } from '../run-overlap.js';
+import { startCostOf } from '../memory/tally.js';
+import { overlapForEpisodes } from '../run-overlap.js';
 import type { HuntContext } from '../source.js';
-import { firstRun } from '../sources/first-run.js';
 import { type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './cluster.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
@@ -14,14 +14,14 @@ const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, 
 const ONLY_MEASURING = {
   title: 'measuring the nodes',
   keeps: 'never',
-  observes: 'calibration',
+  observes: 'situations',
+  measures: true,
+  tellsYields: true,
   endsEarly: true,
 } as const;
 
 /** The first episodes of the first run measure, and the pace is remembered. A run ends by itself when the budget does. */
-export async function simulatedServerCluster(
-  hunt: HuntContext,
-): Promise<HuntedCluster & { readonly opening: Opening }> {
+export async function simulatedServerCluster(hunt: HuntContext): Promise<HuntedCluster> {
   const { state, drawer, environment } = hunt;
   const { system, backend, catalogue } = drawer.target;
   const possible = await drawer.possible();
@@ -38,30 +38,35 @@ export async function simulatedServerCluster(
   scaleRunsToTiming(hunt, state.timing ?? memory.read());
 
   const wentFarEnough = ({ options }: RunSummary) => countEpisodes(options) >= countEpisodes(measuring);
+  let isMeasured = false;
   const learnPace = (run: RunSummary): void => {
-    const { calibration = {}, checks, stoppedBy } = run;
+    const { calibration = {}, checks, stoppedBy, showsFunctions = true, yields } = run;
     if (!stoppedBy && !checks.some(({ checker }) => checker === CUT_OFF_CHECK) && wentFarEnough(run))
       memory.write(calibration);
+    // Later runs may have been planned by then, and must not depend on when the first run ended.
+    if (isMeasured) return;
+    isMeasured = true;
     scaleRunsToTiming(hunt, calibration);
+    Object.assign(drawer.target, { showsFunctions, startCost: startCostOf(yields) });
   };
-  const opening = openingOf((await possible.treason()) === 'twins');
+  // A costly server may get only a few runs. Twins need no measured pace, so their first run comes before.
+  const first = (await possible.treason()) === 'twins' ? 2 : 1;
+  const awaitsPace = (number: number) =>
+    number > first && !isMeasured && (state.timing === undefined || state.lastRun < first);
   return {
-    opening,
-    overlap: overlapForFewRuns(hunt.shards),
-    // A run and one continuation.
-    strategy: { runsPerTurn: 2 },
+    measuring: first,
+    overlap: overlapForEpisodes(hunt.shards),
     pace: () => ({
       learn(_turn, _plan, [run]) {
         // The time or the user may have ended the first run before it had measured as much as any would.
         if (run.calibration && !isInterrupted(run) && (run.verdict === 'invalid' || wentFarEnough(run))) learnPace(run);
       },
     }),
-    fitted: (plan) => ({ ...plan, tellsYields: true }),
-    awaitsPace: (number) => number > opening.measuring && state.timing === undefined,
+    awaitsPace,
     async measure(peek) {
-      if (state.timing) return true;
-      // The first run was made elsewhere, as by another shard.
-      const run = await peek({ ...ONLY_MEASURING, options: measuring });
+      if (!awaitsPace(Infinity)) return true;
+      // The first run is in progress, or is another shard's. Its first episodes alone give the same figures.
+      const run = await peek({ ...ONLY_MEASURING, traces: state.traces, options: measuring });
       if (!isInterrupted(run)) learnPace(run);
       return !isInterrupted(run);
     },

@@ -5,7 +5,7 @@ import { electionMsOf } from '../../drawing/draw-ranges.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import type { TargetSystem } from '../../drawing/target.js';
 import type { FollowUpName, RunSummary, RunWithWarning } from '../../runs/run-summary.js';
-import type { FollowUpRun, HuntContext, WarningChooser } from '../source.js';
+import type { FollowUp, HuntContext } from '../source.js';
 import type { Continuation } from './continued-run.js';
 import { crashingAll, crashOf, reading, readsOf } from './with-crashes.js';
 import { chasingLeaders, forgetting, hidingStep, hidingTerm, outvoting } from './with-cuts.js';
@@ -21,6 +21,16 @@ const BY_NAME: Readonly<Record<FollowUpName, Continuation>> = {
   reading,
 };
 
+/**
+ * Chooses one of a run's warnings for its next continuation, and says how many that kind has had. Undefined: none.
+ *
+ * @param made how many continuations the run has had
+ */
+export type WarningChooser = (
+  warnings: readonly RunWithWarning[],
+  made: number,
+) => { readonly warned: RunWithWarning; readonly turn: number } | undefined;
+
 const mostTelling: WarningChooser = ([warned], made) => warned && { warned, turn: made };
 
 /** Follow-up runs continue the run with this number from a warning, until one shows a violation. */
@@ -29,7 +39,7 @@ export async function nextContinuation(
   number: number,
   [run, ...later]: readonly RunSummary[],
   choose = mostTelling,
-): Promise<FollowUpRun | undefined> {
+): Promise<FollowUp | undefined> {
   if (!run?.warned || !state.timing || later.length >= CONTINUATIONS.length || later.at(-1)?.verdict === 'invalid')
     return undefined;
   const chosen = choose(
@@ -40,7 +50,8 @@ export async function nextContinuation(
   const { warned, turn } = chosen;
   const title = `continuation ${later.length + 1}`;
   const random = new Random(options.seed).fork(`${title} of run ${number}`);
-  return { title, options: continuationOf(warned, turn)(warned, electionMsOf(state.timing), random) };
+  const continued = continuationOf(warned, turn)(warned, electionMsOf(state.timing), random);
+  return { title: `run ${number}, ${title}`, number, options: continued, isFixed: true };
 }
 
 /** A departure from Raft needs no continuation where each case of the suite goes on to the harm. */

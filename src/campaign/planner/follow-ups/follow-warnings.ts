@@ -1,40 +1,87 @@
 import { isUntried } from '../../../results/store/hunt-memory.js';
-import type { EpisodeSources } from '../../../results/store/sources.js';
+import { type EpisodeSources, sumOfSources } from '../../../results/store/sources.js';
 import { isLeftOut } from '../../drawing/scenario-table.js';
 import type { RunSummary, RunWithWarning } from '../../runs/run-summary.js';
 import type { Search } from '../search.js';
-import type { Source, WarningChooser } from '../source.js';
-import { nextContinuation } from './continuations.js';
+import type { FollowUp, Plan, Source, Turn, TurnRuns } from '../source.js';
+import { nextContinuation, type WarningChooser } from './continuations.js';
 
 /** The source under which continuations are counted. */
 export const WARNINGS_SOURCE = 'warnings';
 
 /**
  * Continuations may cost this share of the other runs' work. A correct server may have one kind of warning in every run, so
- * a kind gets the smaller share after `triesOfKind` continuations. Only finished runs count, so this holds in the long run.
+ * a kind gets the smaller share after `triesOfKind` continuations.
  */
 const SHARES = { fresh: 0.3, triesOfKind: 6, stale: 0.05 } as const;
 
 /** Correct servers log an unusual error in most runs. So one is followed only if its estimated cost fits into the smaller share. */
 const WEAK_KIND = 'error';
 
+/** A run with a warning, and its continuations so far. */
+interface Chain {
+  readonly number: number;
+  readonly runs: TurnRuns;
+  /** The work of the hunt's turns up to it. */
+  readonly huntedWork: number;
+}
+
 /** Continues runs from the steps at which their checks have warned. */
-export function continuations(search: Search): Source {
-  const { episodes, drawer } = search;
-  return {
-    async followUp({ number }, made) {
-      if (isLeftOut(WARNINGS_SOURCE, drawer.target)) return undefined;
-      if (!episodes) return nextContinuation(search, number, made);
-      // A run with episodes gets one continuation. That needs the pace, so the run that measures gets none.
-      if (number <= episodes.opening.measuring || made.length > 1) return undefined;
-      const before = await episodes.before(number);
-      return nextContinuation(search, number, made, (warnings) => {
-        const chosen = affordableWarning(before, warnings, (warned) => workToRepeat(made[0], warned));
-        if (chosen) episodes.expectFollowUp(number, { source: WARNINGS_SOURCE, parts: namesOf(chosen.warned) });
-        return chosen;
-      });
-    },
-  };
+export function continuations(search: Search): Source | undefined {
+  return isLeftOut(WARNINGS_SOURCE, search.drawer.target) ? undefined : new Continuations(search);
+}
+
+class Continuations implements Source {
+  private readonly queue: Chain[] = [];
+  private readonly running = new Map<Plan, Chain>();
+  /** Counts each continuation when it is planned, so that the choice does not depend on when the others end. */
+  private planned: EpisodeSources;
+
+  constructor(private readonly search: Search) {
+    const { record, remembered } = search;
+    const { tried = {}, bySource } = record.sources ?? {};
+    const work = bySource?.[WARNINGS_SOURCE]?.work ?? 0;
+    this.planned = sumOfSources([remembered.tally(), { tried, bySource: { [WARNINGS_SOURCE]: { work } } }]);
+  }
+
+  async followUp(): Promise<FollowUp | undefined> {
+    const { search } = this;
+    for (let chain = this.queue.shift(); chain; chain = this.queue.shift()) {
+      const next = await (search.episodes
+        ? this.affordable(chain)
+        : nextContinuation(search, chain.number, chain.runs));
+      if (!next) continue;
+      this.running.set(next, chain);
+      return next;
+    }
+    return undefined;
+  }
+
+  learn({ number }: Turn, plan: Plan, [run]: TurnRuns): void {
+    const { episodes, record } = this.search;
+    const chain = this.running.get(plan);
+    this.running.delete(plan);
+    // A run with episodes gets one continuation, and the one that measures gets none.
+    if (!record.hunt || (episodes && (chain || number <= episodes.measuring))) return;
+    if (chain) this.queue.push({ ...chain, runs: [...chain.runs, run] });
+    else if (run.warned) this.queue.push({ number, runs: [run], huntedWork: episodes?.work ?? 0 });
+  }
+
+  private async affordable({ number, runs, huntedWork }: Chain): Promise<FollowUp | undefined> {
+    const workOf = (warned: RunWithWarning) => workToRepeat(runs[0], warned);
+    const before = sumOfSources([this.planned, { bySource: { turns: { work: huntedWork } } }]);
+    let parts: string[] = [];
+    const next = await nextContinuation(this.search, number, runs, (warnings) => {
+      const chosen = affordableWarning(before, warnings, workOf);
+      if (!chosen) return undefined;
+      parts = namesOf(chosen.warned);
+      const tried = Object.fromEntries(parts.map((name) => [name, 1]));
+      const bySource = { [WARNINGS_SOURCE]: { work: workOf(chosen.warned) } };
+      this.planned = sumOfSources([this.planned, { tried, bySource }]);
+      return chosen;
+    });
+    return next && { ...next, origins: [{ source: WARNINGS_SOURCE, parts }] };
+  }
 }
 
 /** The names under which the tally counts a continuation of this warning. */
@@ -46,7 +93,7 @@ export function namesOf({ kind, sign }: RunWithWarning): string[] {
  * The warning from which a run with episodes is continued: of the least tried kinds, the one that is cheapest to repeat.
  * Undefined if continuations have had their share.
  *
- * @param before the tally that the run was planned by
+ * @param before the tally up to that run
  * @param workOf what it takes to repeat the run up to a warning
  */
 export function affordableWarning(

@@ -3,19 +3,11 @@ import { Random } from '../../../core/kernel/random.js';
 import { variantsOf } from '../../drawing/scenario-table.js';
 import type { HuntContext, Source } from '../source.js';
 
-/** One run in this many. Even a quick certification has enough runs for all variants. */
-const EVERY = 7;
-
 /** Plays each variant of the scenarios that are marked `isCertified`, if the nodes are TypeScript state machines. */
 export async function certifiedScenarios({ drawer, options: { seed } }: HuntContext): Promise<Source> {
   const cluster = await drawer.clusterOf(drawer.target.plain(seed));
   const variants: Steps[] = drawer.table
     .filter(({ isCertified }) => isCertified && cluster.has('reference'))
     .flatMap((scenario) => variantsOf(scenario, cluster, new Random(seed)));
-  return {
-    async next(turn) {
-      const due = turn.number % EVERY === 0 && variants[turn.number / EVERY - 1];
-      return due ? { options: await drawer.drawWith(due, turn.seed) } : undefined;
-    },
-  };
+  return { prefix: async () => variants.map((steps) => ({ steps })) };
 }

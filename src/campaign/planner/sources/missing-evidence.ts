@@ -6,9 +6,8 @@ import { type Catalogue, findPlugin } from '../../../run/catalogue/catalogue.js'
 import { kindChoices } from '../../../run/plan/unsupported-faults.js';
 import { CUT_OFF_LEADER, KILL_OF_ALL, type StandardScenario } from '../../../scenarios/standard.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { planOf } from '../episodes/mixed-run.js';
 import type { Search } from '../search.js';
-import type { Source } from '../source.js';
+import { planOf, type Source } from '../source.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
 
@@ -45,11 +44,11 @@ export function missingEpisodes({ drawer, record }: Search): Source {
   return {
     async next({ number, seed, script }) {
       if (!script) return undefined;
-      const { run, episodes } = await drawer.drawScenarios(script, seed, record.sources?.startCost);
+      const { run, episodes } = await drawer.drawScenarios(script, seed);
       const names = episodes.map(({ scenario }) => scenario);
       played.set(number, names);
       // Other shards have other runs under this number.
-      return { ...planOf(MISSING_EVIDENCE, run), number: undefined };
+      return { ...planOf({ source: MISSING_EVIDENCE }, run), number: undefined };
     },
     learn({ number, script }, _plan, [run]) {
       const state = record.classics;
@@ -102,11 +101,6 @@ export async function runsForMissingEvidence(
       scenarios: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({ ...each, prefers: name })),
     })),
   ];
-}
-
-/** About how many episodes the scripts for this lack have. */
-export function estimateEpisodeCount({ scenarios, kinds, nemeses, workloads }: MissingEvidence): number {
-  return Math.max(scenarios.length, kinds.length) + nemeses.length + OF_A_WORKLOAD.length * workloads.length;
 }
 
 /** Of these nemeses, the one that injects this kind of fault and the fewest others, with the options for that. */

@@ -1,18 +1,28 @@
 import { Random } from '../../../core/kernel/random.js';
 import { countEpisodes } from '../../../results/store/run-record.js';
+import { workloadsOf } from '../../../run/catalogue/combined-workloads.js';
 import { chosenSchedules } from '../../drawing/any-nemesis.js';
-import type { RunDrawer } from '../../drawing/draw-run.js';
-import { drawWhole } from '../../drawing/one-scenario.js';
+import { isLeftOut } from '../../drawing/scenario-table.js';
 import { ownNemesesOf, usersScenariosOf, usersWorkloadsOf } from '../../drawing/users-plugins.js';
 import type { Search } from '../search.js';
-import type { Plan, Source } from '../source.js';
+import { type OfferedRun, type OfferedSteps, offerOf, type SharedSource } from '../source.js';
+import { episodesOf, runOf } from './written-scenarios.js';
+
+export const OWN_NEMESES = 'your-nemeses';
 
 const COUNTED = ['ownWorkloads', 'ownNemeses', 'ownScenarios'] as const;
 
-/** Gives each of the user's plugins one run right after the standard scenarios, and counts the runs that have it. */
-export function ownPlugins({ drawer, record, overlap, standard, avoidance, episodes }: Search): Source {
+/**
+ * Gives each of the user's plugins one slot at the end of the prefix, and counts the runs that have it. With episodes,
+ * several share a run, so the source is due until each has had its slot.
+ */
+export function ownPlugins({ drawer, record, avoidance, episodes }: Search): SharedSource {
   const { target } = drawer;
   const { search } = record;
+  const scenarios = usersScenariosOf(drawer).filter(({ source }) => !isLeftOut(source, target));
+  // With `--nemesis`, the chosen nemeses have that turn.
+  const nemeses =
+    target.givenOptions.nemeses || (episodes && isLeftOut(OWN_NEMESES, target)) ? [] : ownNemesesOf(target);
   const names = {
     ownWorkloads: usersWorkloadsOf(target).map(({ name }) => name),
     ownNemeses: ownNemesesOf(target),
@@ -21,22 +31,47 @@ export function ownPlugins({ drawer, record, overlap, standard, avoidance, episo
   for (const kind of COUNTED)
     if (search && names[kind].length > 0)
       search[kind] = { ...Object.fromEntries(names[kind].map((name) => [name, 0])), ...search[kind] };
-  let runsAfterScenarios = 0;
-  return {
-    async next({ number, seed }) {
-      // The sources of episodes and of test commands give these turns themselves.
-      if (episodes || !drawer.hasClients) return undefined;
-      const index = overlap.ahead === Infinity ? runsAfterScenarios++ : number - 1 - (await standard.opening()).length;
-      const plan = await ownPluginRun(drawer, index, seed);
-      return plan && { ...plan, options: await avoidance.of(number, seed, plan.options) };
+  const stepsOf = (name: string, random: Random) =>
+    chosenSchedules([{ name, options: {} }], target.catalogue, random)[0] ?? [];
+  const avoiding = (offer: OfferedRun): OfferedRun => ({
+    ...offer,
+    async plan(turn) {
+      const plan = await offer.plan(turn);
+      return plan && { options: await avoidance.of(turn, plan.options) };
     },
+  });
+  return {
+    name: 'your-plugins',
+    share: Infinity,
+    scenarios: async () => [],
+    async prefix() {
+      if (episodes || !drawer.hasClients) return [];
+      const { nodes, workload: main } = target.plain(0);
+      const workloads = usersWorkloadsOf(target).filter(({ name }) => name !== main);
+      return [
+        ...workloads.map((workload) =>
+          offerOf({}, async (seed) => (await drawer.firstPossible(seed, { outline: { nodes, workload } })).run),
+        ),
+        ...nemeses.map((name) => offerOf({}, (seed) => drawer.drawWith(stepsOf(name, new Random(seed)), seed))),
+        ...scenarios.map((scenario) => runOf(scenario, drawer)),
+      ].map(avoiding);
+    },
+    offers: async (slot): Promise<OfferedSteps[]> => [
+      ...nemeses
+        .filter((name) => slot.triedTonight(`nemesis ${name}`) === 0)
+        .map((name) => ({ source: OWN_NEMESES, parts: [`nemesis ${name}`], steps: stepsOf(name, slot.random) })),
+      ...scenarios.filter(({ name }) => slot.triedTonight(name) === 0).flatMap((each) => episodesOf(each, slot)),
+    ],
     learn(_turn, { origins = [] }, made) {
       const countIn = (kind: (typeof COUNTED)[number], used: readonly (string | undefined)[]) => {
         const runs = search?.[kind] ?? {};
         for (const name of Object.keys(runs)) runs[name] = (runs[name] ?? 0) + Number(used.includes(name));
       };
       for (const { options } of made) {
-        countIn('ownWorkloads', [options.workload]);
+        countIn(
+          'ownWorkloads',
+          workloadsOf(options).map(({ workload }) => workload),
+        );
         countIn(
           'ownNemeses',
           options.nemeses.map(({ name }) => name),
@@ -49,24 +84,4 @@ export function ownPlugins({ drawer, record, overlap, standard, avoidance, episo
       );
     },
   };
-}
-
-/** The run with this index among those for the user's plugins. Undefined if there are fewer, or its scenario is impossible. */
-async function ownPluginRun(drawer: RunDrawer, index: number, seed: number): Promise<Plan | undefined> {
-  const { target } = drawer;
-  const { nodes, workload: main } = target.plain(seed);
-  const ofWorkloads = usersWorkloadsOf(target)
-    .filter(({ name }) => name !== main)
-    .map((workload) => async () => ({
-      options: (await drawer.firstPossible(seed, { outline: { nodes, workload } })).run,
-    }));
-  const ofNemeses = (target.givenOptions.nemeses ? [] : ownNemesesOf(target)).map((name) => async () => {
-    const [steps = []] = chosenSchedules([{ name, options: {} }], target.catalogue, new Random(seed));
-    return { options: await drawer.drawWith(steps, seed) };
-  });
-  const ofScenarios = usersScenariosOf(drawer).map((scenario) => async () => {
-    const options = await drawWhole(scenario, drawer, seed);
-    return options && { options, origins: [{ source: scenario.source, name: scenario.name }] };
-  });
-  return await [...ofWorkloads, ...ofNemeses, ...ofScenarios][index]?.();
 }

@@ -41,16 +41,14 @@ export function testCommandRuns({ drawer, state }: Search): Source | undefined {
   if (drawer.hasClients) return undefined;
   const { givenOptions } = drawer.target;
   return {
-    async next({ number, seed }) {
-      const first = (await possibleFaults(drawer))[number - 1];
-      if (!first) return undefined;
-      const { run, scenarios = [] } = await runWith(drawer, [first], seed, 1, LOAD_MS.first);
-      return { options: run, origins: scenarios.map((name) => ({ source: SOURCE, name })) };
-    },
-    followUp(_turn, [run, ...later]) {
-      const options = later.length === 0 && hastened(run, givenOptions.workload?.options.calm !== undefined);
-      return options ? { title: 'second try', options, replaces: true } : undefined;
-    },
+    prefix: async () =>
+      (await possibleFaults(drawer)).map((first) => ({
+        async plan({ seed }) {
+          const { run, scenarios = [] } = await runWith(drawer, [first], seed, 1, LOAD_MS.first);
+          return { options: run, origins: scenarios.map((name) => ({ source: SOURCE, name })) };
+        },
+      })),
+    retry: (run) => hastened(run, givenOptions.workload?.options.calm !== undefined),
     learn(_turn, _plan, made) {
       for (const { commands: own = {} } of made.map(({ counts }) => counts)) {
         const { counts, closed = 0 } = state.commands ?? {};

@@ -22,6 +22,8 @@ export interface EpisodeCost {
 }
 
 export interface EpisodeYield extends EpisodeCost {
+  /** Its `work` without its part of the run's start and end. Default: the same. */
+  readonly ownWork?: number;
   /** Hashes of the functions, kinds of log line and situations of Raft that the run first reached in this episode. */
   readonly reached: readonly number[];
   /** The names of the failures that first showed in it. */
@@ -84,6 +86,7 @@ export class EpisodesObserver {
       start: { work: ready.work, reached: reachedIn('start') },
       episodes: Array.from({ length }, (_, index) => ({
         work: costOf(index, 'work'),
+        ownWork: boundary(index + 1).work - boundary(index).work,
         wallMs: costOf(index, 'wallMs'),
         endUs: ends[index] && ends[index].timeUs - ready.timeUs,
         reached: reachedIn(index),

@@ -9,7 +9,7 @@ import { isOfShard } from '../../loop/campaign.js';
 import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
 import type { Work } from '../../loop/pace.js';
 import { type Goal, type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../loop/strategy.js';
-import { overlapForFewRuns } from '../../planner/run-overlap.js';
+import { overlapForEpisodes } from '../../planner/run-overlap.js';
 import { coverageOfRun, mergeCoverage } from '../../runs/campaign-coverage.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import type { RunRequest } from '../../runs/run-request.js';
@@ -49,7 +49,7 @@ export class CertifyStrategy implements Strategy {
     this.planners = new Planners(record, planned, environment);
     this.episodes = needs && planned.drawer && new EpisodeRuns(record, needs, planned.drawer, budget);
     this.stoppingRule = new StoppingRule(record, planned, this.own, this.episodes, environment, cases);
-    this.ahead = needs ? overlapForFewRuns(record.shard?.of ?? 1).ahead : Number.POSITIVE_INFINITY;
+    this.ahead = needs ? overlapForEpisodes(record.shard?.of ?? 1).ahead : Number.POSITIVE_INFINITY;
   }
 
   async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {

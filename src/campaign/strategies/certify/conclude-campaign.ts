@@ -12,7 +12,7 @@ import { mergeTestedOptions } from '../../certificate/tested-options.js';
 import { isOfShard } from '../../loop/campaign.js';
 import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
 import type { CampaignRules } from '../../loop/strategy.js';
-import { mergeUnplayedScenarios } from '../../planner/played-scenarios.js';
+import { mergeUnplayedScenarios } from '../../planner/memory/played-scenarios.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { isInterrupted } from '../../runs/run-summary.js';
 import { CASES_TITLE } from './case-runs.js';

@@ -7,7 +7,7 @@ import type { RunDrawer } from '../../drawing/draw-run.js';
 import { leftOutScenario } from '../../drawing/one-scenario.js';
 import { usersScenariosOf } from '../../drawing/users-plugins.js';
 import { proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
-import { overlapForFewRuns } from '../../planner/run-overlap.js';
+import { overlapForEpisodes } from '../../planner/run-overlap.js';
 import { MISSING_EVIDENCE, runsForMissingEvidence } from '../../planner/sources/missing-evidence.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { isInterrupted, isRepeatedByResume } from '../../runs/run-summary.js';
@@ -49,7 +49,7 @@ export class EpisodeRuns {
     const drawn = ++turns.drawn;
     const title = `run ${drawn} of episodes (${this.needs.backend})`;
     const gap = this.gap(title, { number: ++turns.all, seed: hash32(`run ${drawn}`, record.seed) });
-    const share = (drawn - 1) % overlapForFewRuns(record.shard?.of ?? 1).shares;
+    const share = (drawn - 1) % overlapForEpisodes(record.shard?.of ?? 1).shares;
     const listed = this.hasBegun(title) ? (turn: WorkUnit) => ({ ...turn, propose: () => undefined }) : gap.track;
     return { ...gap, track: (turn) => ({ ...listed(turn), share }) };
   }

@@ -71,13 +71,12 @@ export class StoppingRule {
   ): AsyncGenerator<Gap | 'wait'> {
     const { backend, faultsOfEachKind, episodesOfEachWorkload } = episodes.needs;
     const failed = episodes.takeUnfinished();
-    const { cluster } = await planners.of(backend);
+    const planner = await planners.of(backend);
     for (const run of failed) yield episodes.repetition(run);
     if (failed.length > 0) yield 'wait';
-    for (let left = cluster.opening?.steps.length ?? 0; left > 0 && !episodes.hasEnded(); left--)
-      yield episodes.drawnRun();
+    for (let left = await planner.prefixLength(); left > 0 && !episodes.hasEnded(); left--) yield episodes.drawnRun();
     yield 'wait';
-    if (!episodes.hasEnded() && (await cluster.measure?.(peek))) {
+    if (!episodes.hasEnded() && (await planner.cluster.measure?.(peek))) {
       yield* this.cases?.round() ?? [];
       yield* episodes.scriptedRuns();
     }

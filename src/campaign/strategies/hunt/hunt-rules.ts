@@ -15,7 +15,7 @@ import { budgetFlagFor } from '../../../results/words/describe-budget.js';
 import { describeChangedProgram } from '../../../results/words/describe-result.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import type { CampaignRules } from '../../loop/strategy.js';
-import { mergeUnplayedScenarios } from '../../planner/played-scenarios.js';
+import { mergeUnplayedScenarios } from '../../planner/memory/played-scenarios.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { huntFileOf } from './hunt-file.js';
 

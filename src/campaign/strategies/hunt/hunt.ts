@@ -20,9 +20,9 @@ import { requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../loop/search.js';
 import { clusterOf } from '../../planner/clusters/index.js';
-import { EPISODE_SOURCES } from '../../planner/episodes/shares.js';
 import { WARNINGS_SOURCE } from '../../planner/follow-ups/follow-warnings.js';
-import { unplayedScenarios } from '../../planner/played-scenarios.js';
+import { unplayedScenarios } from '../../planner/memory/played-scenarios.js';
+import { SHARES } from '../../planner/sources/shares.js';
 import { Suite } from '../../planner/suite.js';
 import type { StoredCampaign } from '../../runs/environment.js';
 import { withoutTraceCheckers } from '../../runs/perform-request.js';
@@ -120,6 +120,6 @@ export async function hunt(
 function sourceNames(hasEpisodes: boolean): string[] {
   const isWritten = (name: string) =>
     name === USERS_SCENARIOS || BUILT_IN_SCENARIOS.some(({ source }) => source === name);
-  const ofEpisodes = EPISODE_SOURCES.map(({ name }) => name).filter((name) => hasEpisodes || isWritten(name));
+  const ofEpisodes = SHARES.map(({ name }) => name).filter((name) => hasEpisodes || isWritten(name));
   return [...ofEpisodes, WARNINGS_SOURCE, CONFORMANCE, LOT_SOURCE];
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { progressOf } from '../../../../src/campaign/bugs/progress.js';
 import { memoryAfter } from '../../../../src/campaign/bugs/remember-night.js';
-import { Remembered, suitsAnyBuild } from '../../../../src/campaign/planner/episodes/remembered.js';
+import { Remembered, suitsAnyBuild } from '../../../../src/campaign/planner/memory/remembered.js';
 import { pointOfFunction } from '../../../../src/campaign/unusual/points.js';
 import { progressPart } from '../../../../src/results/report/campaign/progress-part.js';
 import type { NightlyResult } from '../../../../src/results/store/bugs.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../src/campaign/drawing/draw-run.js';
+import { firstRun } from '../../../../src/campaign/drawing/first-run.js';
 import { optionMsOf } from '../../../../src/campaign/drawing/option-space.js';
-import { firstRun } from '../../../../src/campaign/planner/sources/first-run.js';
 import type { RunSummary } from '../../../../src/campaign/runs/run-summary.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import { Random } from '../../../../src/core/kernel/random.js';

@@ -7,10 +7,9 @@ import { freshRun } from '../../../../src/campaign/drawing/fresh-run.js';
 import { optionMsOf } from '../../../../src/campaign/drawing/option-space.js';
 import type { RunFeasibility } from '../../../../src/campaign/drawing/possible-runs.js';
 import { tableOf } from '../../../../src/campaign/drawing/scenario-table.js';
-import { drawSwarm, goldenRatioPosition, reweighted } from '../../../../src/campaign/drawing/swarm.js';
-import { EPISODE_SOURCES } from '../../../../src/campaign/planner/episodes/shares.js';
-import { tourOfWorkloads } from '../../../../src/campaign/planner/episodes/workload-tour.js';
+import { drawSwarm, goldenRatioPosition } from '../../../../src/campaign/drawing/swarm.js';
 import { overlapForFewRuns, overlapForManyRuns } from '../../../../src/campaign/planner/run-overlap.js';
+import { SHARES } from '../../../../src/campaign/planner/sources/shares.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import { defineScenario } from '../../../../src/core/contracts/scenario.js';
 import { Random } from '../../../../src/core/kernel/random.js';
@@ -45,14 +44,9 @@ describe('the table of scenarios', () => {
   it('has one row for each name, and each row names a source that plays it', () => {
     const names = BUILT_IN_SCENARIOS.map(({ name }) => name);
     expect(names).toEqual([...new Set(names)]);
-    const played = [
-      STANDARD_EPISODE_SOURCE,
-      'certifications',
-      'test-commands',
-      ...EPISODE_SOURCES.map(({ name }) => name),
-    ];
+    const played = [STANDARD_EPISODE_SOURCE, 'certifications', 'test-commands', ...SHARES.map(({ name }) => name)];
     expect(BUILT_IN_SCENARIOS.filter(({ source }) => !played.includes(source))).toEqual([]);
-    // That source takes only scenarios that mix.
+    // That source has no share, so only random runs play its scenarios.
     expect(BUILT_IN_SCENARIOS.filter(({ source, mixes }) => source === 'many-faults' && !mixes)).toEqual([]);
   });
 
@@ -91,40 +85,6 @@ describe('the table of scenarios', () => {
     for (let run = 1; run <= 13; run++)
       taken.add((await drawSwarm(table, cluster, new Random(run), goldenRatioPosition(run, 1))).schedule[0]);
     expect(taken.size).toBe(8);
-  });
-
-  it('moves weight to the scenarios that reached new coverage, by at most a factor of two', () => {
-    const weightOf = (name: string, scenarios = BUILT_IN_SCENARIOS) =>
-      scenarios.find((each) => each.name === name)?.weight ?? 0;
-    const learned = reweighted(BUILT_IN_SCENARIOS, [...Array(20).fill(['clocks']), ['restarts']]);
-    expect(weightOf('clocks', learned)).toBe(2 * weightOf('clocks'));
-    expect(weightOf('restarts', learned)).toBe(weightOf('restarts') / 2);
-  });
-});
-
-describe('the runs of a server', () => {
-  it('try each workload without keys', async () => {
-    const raft = findPlugin('system', 'raft', catalogue.systems);
-    const { offers } = findPlugin('system', 'etcd', catalogue.systems);
-    const systems = new Map([['raft', { ...raft, offers }]]);
-    const possible = await new RunDrawer(RAFT, { ...catalogue, systems }).possible();
-    const runs = (await tourOfWorkloads({ possible, seed: 1 })).map(({ run }) => run);
-    const [lasting, busy] = runs.filter((run) => run?.workload === 'watch');
-    expect(busy).toMatchObject({
-      workload: 'watch',
-      rate: 150,
-      nemeses: [{ name: 'packet' }, { name: 'pause' }, { name: 'partition' }],
-    });
-
-    const alone = await new RunDrawer({ ...RAFT, nodes: 1 }, { ...catalogue, systems }).possible();
-    expect((await tourOfWorkloads({ possible: alone, seed: 1 })).filter(({ run }) => !run)).toEqual([]);
-
-    const restarted = runs.filter((run) => run?.nemeses.some(({ name }) => name === 'kill'));
-    expect(restarted).toContain(lasting);
-    expect(restarted.map((run) => run?.workload)).toEqual(expect.arrayContaining(['watch', 'lock', 'registry']));
-    for (const run of restarted) expect(Number(run?.systemOptions.snapshotEntries)).toBeLessThanOrEqual(32);
-    expect(lasting?.workloadOptions.compactions).toBe('0');
-    expect(optionMsOf(lasting?.workloadOptions.life)).toBeGreaterThan(5000);
   });
 });
 

@@ -151,7 +151,7 @@ describe("a hunt without flags uses the user's plugins", () => {
   it('in the first runs of a simulated server too', async () => {
     const etcd = { ...RAFT, system: 'etcd', backend: 'sim' };
     const { runs, used } = await hunted(etcd, { catalogue: withWorkloads, runs: 12 });
-    expect(runs.map(({ workload }) => workload)).toContain('ours');
+    expect(runs[1]?.workload.split(',')).toContain('ours');
     expect(used.map(({ name }) => name)).toContain('mine');
   });
 

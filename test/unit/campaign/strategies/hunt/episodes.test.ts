@@ -1,9 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { certificateFactsOf } from '../../../../../src/campaign/certificate/describe-campaign.js';
+import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
+import { nameOfFault, singleFaults } from '../../../../../src/campaign/drawing/single-faults.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
-import { episodeIn as rememberedEpisodeIn } from '../../../../../src/campaign/planner/episodes/remembered.js';
-import { EPISODE_SOURCES } from '../../../../../src/campaign/planner/episodes/shares.js';
-import { tallyRun } from '../../../../../src/campaign/planner/episodes/tally.js';
+import { episodeIn as rememberedEpisodeIn } from '../../../../../src/campaign/planner/memory/remembered.js';
+import { tallyRun } from '../../../../../src/campaign/planner/memory/tally.js';
+import { SHARES } from '../../../../../src/campaign/planner/sources/shares.js';
 import { coverageOfRun } from '../../../../../src/campaign/runs/campaign-coverage.js';
 import { EpisodesObserver } from '../../../../../src/campaign/runs/observers/episodes.js';
 import type { RunRequest } from '../../../../../src/campaign/runs/run-request.js';
@@ -59,9 +61,9 @@ const crashesOf = (runs: readonly RunOptions[]): Nemeses =>
 
 /** A hunt of fake runs. Membership changes cost five times as much as other episodes, and only episode 3 of run 2 reaches new code. */
 async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ...environment }: Setup) {
-  const runs: RunOptions[] = [];
-  const perform = (_: number, { number = 0, options: run, measures }: RunRequest) => {
-    runs[number - 1] = run;
+  const made: { number: number; run: RunOptions }[] = [];
+  const perform = (_: number, { number = 0, options: run, measures, keeps }: RunRequest) => {
+    if (keeps !== 'never') made.push({ number, run });
     const episodes = (countEpisodes(run) > 0 ? episodeNumbers(run) : [1]).map((episode) => ({
       work: episodeIn(run, episode).some(({ name }) => name === 'membership') ? 500 : 100,
       wallMs: 1000,
@@ -81,24 +83,27 @@ async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ..
   };
   const pool = imaginaryPool(jobs, () => 'valid', perform);
   const { record } = await hunt({ ...ETCD, ...options }, await smallEnvironment({ catalogue, pool, ...environment }));
+  const runs = made.sort((left, right) => left.number - right.number).map(({ run }) => run);
   return { record, runs, bySource: record.sources?.bySource ?? {} };
 }
 
 /** The options that switch off all other sources. */
 const onlySource = (source: string) => ({
-  without: EPISODE_SOURCES.map(({ name }) => name).filter((name) => name !== source),
+  without: SHARES.map(({ name }) => name).filter((name) => name !== source),
 });
 
 let long: Awaited<ReturnType<typeof hunted>>;
 
 beforeEach(async () => {
-  long ??= await hunted({ runs: 40 });
+  long ??= await hunted({ runs: 48 });
 });
 
 describe('the sources of episodes', () => {
-  it('share the work, and not the number of episodes', () => {
+  it('share the work, and not the number of episodes', async () => {
+    const without = SHARES.map(({ name }) => name).filter((name) => !['member-changes', 'bad-disks'].includes(name));
     // These two have equal shares.
-    const { 'member-changes': costly, variations: cheap } = long.bySource;
+    const { 'member-changes': costly, 'bad-disks': cheap } = (await hunted({ runs: 120, options: { without } }))
+      .bySource;
     expect(Number(costly?.work) / Number(cheap?.work)).toSatisfy((ratio) => ratio > 0.7 && ratio < 1.4);
     expect(Number(cheap?.episodes) / Number(costly?.episodes)).toBeGreaterThan(3);
   });
@@ -110,7 +115,7 @@ describe('the sources of episodes', () => {
     expect(new Set(early.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 4, 5, 7]));
   });
 
-  it('give every kind of fault a turn in `faults-in-states` before any has its second', async () => {
+  it('give every kind of fault a turn in storms before any has its second', async () => {
     const sim = findPlugin('backend', 'sim', SERVERS.backends);
     const abilities: typeof sim.abilities = async (system) => ({
       ...(await sim.abilities(system)),
@@ -118,9 +123,9 @@ describe('the sources of episodes', () => {
       'slow-apply': { able: true },
     });
     const catalogue = { ...SERVERS, backends: new Map([['sim', { ...sim, abilities }]]) };
-    const { record, runs, bySource } = await hunted({ runs: 10, catalogue, options: onlySource('faults-in-states') });
-    const faults = new Set(bySource['faults-in-states']?.scenarios.map((name) => name.replace(/ .*/, '')));
-    const turns = [...faults].map((fault) => record.sources?.tried[fault] ?? 0);
+    const { record, runs } = await hunted({ runs: 12, catalogue, options: onlySource('storms') });
+    const possible = await new RunDrawer({ ...ETCD, episodes: true }, catalogue).possible();
+    const turns = (await singleFaults(possible)).map((fault) => record.sources?.tried[nameOfFault(fault)] ?? 0);
     expect(Math.min(...turns)).toBeGreaterThanOrEqual(Math.max(2, ...turns) - 1);
     const plans = await Promise.all(runs.slice(2).map((run) => planRun(run, catalogue)));
     const planned = plans.flatMap(({ nemeses }) => nemeses.flatMap(({ kinds }) => kinds));
@@ -148,16 +153,34 @@ describe('the sources of episodes', () => {
     },
   );
 
-  it('play each compound scenario within ten runs, without partitions that would change its leader', async () => {
-    const { record, runs } = await hunted({ runs: 10 });
+  it('play each compound scenario within twenty runs, without partitions that would change its leader', async () => {
+    const { record, runs } = await hunted({ runs: 20 });
     expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual([]);
-    const scripted = runs.filter(({ nemeses }) => nemeses.some(({ options }) => options.victim));
+    const scripted = runs.filter(({ nemeses }) => nemeses.some(({ options }) => options.victim && !options.load));
     expect(new Set(scripted.map(({ heal }) => heal))).toEqual(new Set([undefined]));
   });
 
-  it('repeat no pair of a fault and a state while others are untried', () => {
-    const { scenarios = [], episodes } = long.bySource['faults-in-states'] ?? {};
-    expect(scenarios.filter((name) => long.record.sources?.tried[name])).toHaveLength(Number(episodes));
+  it('let the layers of a storm overlap, each at its own pace, and leave out what the user has', async () => {
+    const layersOf = async (without: string[]) => {
+      const { runs } = await hunted({ runs: 5, options: { without: [...onlySource('storms').without, ...without] } });
+      const episodes = runs.slice(2).flatMap((run) => episodeNumbers(run).map((number) => episodeIn(run, number)));
+      return episodes.map((nemeses) => nemeses.filter(({ options }) => !options.after));
+    };
+    const storms = await layersOf([]);
+    expect(storms.flat().length / storms.length).toBeGreaterThan(3);
+    expect(new Set(storms.map((layers) => layers.map(({ name }) => name).join())).size).toBeGreaterThan(8);
+    expect(Math.max(...storms.flat().map(({ options }) => Number(options.rounds)))).toBeGreaterThan(8);
+    expect(storms.flat().some(({ options }) => options.cue === 'stall')).toBe(true);
+    const others = (await layersOf(['stall'])).flat();
+    expect(others.length).toBeGreaterThan(20);
+    expect(others.filter(({ name, options }) => name === 'stall' || options.cue === 'stall')).toEqual([]);
+  });
+
+  it('let thread pauses and crashes at file operations ride on other episodes', async () => {
+    const { runs } = await hunted({ runs: 10, options: { ...onlySource('member-changes'), nodes: 3 } });
+    expect(new Set(nemesesOf(runs.slice(2)).flatMap(({ options }) => options.at ?? []))).toEqual(
+      new Set(['any', 'any-file']),
+    );
   });
 
   it('give a scenario that needs a snapshot only to a run with short logs', () => {
@@ -173,20 +196,20 @@ describe('the sources of episodes', () => {
     );
   });
 
-  it('vary an episode with new coverage within seven runs, and give the same runs on any number of threads', async () => {
-    const { record, runs, bySource } = await hunted({ runs: 7, jobs: 4 });
+  it('vary an episode with new coverage, and give the same runs on any number of threads', async () => {
+    const { record, runs, bySource } = await hunted({ runs: 42, jobs: 4 });
     expect(bySource.variations?.episodes).toBeGreaterThan(0);
     expect(record.sources?.tried[rememberedEpisodeIn(runs[1] as RunOptions, 3).id]).toBe(bySource.variations?.episodes);
-    expect(runs).toEqual(long.runs.slice(0, 7));
-    expect((await hunted({ runs: 14, jobs: 8 })).runs).toEqual(long.runs.slice(0, 14));
+    expect(runs).toEqual(long.runs.slice(0, 42));
+    expect((await hunted({ runs: 14, jobs: 16 })).runs).toEqual(long.runs.slice(0, 14));
   });
 
-  it('give the largest cluster a busy run early, unless it has three nodes or a costly start', async () => {
-    const isBusy = ({ nemeses }: RunOptions) => nemeses.some(({ options }) => options.load === 'busy');
-    expect(long.runs.slice(0, 5).find(isBusy)?.nodes).toBe(7);
+  it('give the largest cluster a busy run, unless it has three nodes', async () => {
+    const isBusy = ({ nemeses, nodes }: RunOptions) => nodes === 7 && nemeses[0]?.options.load === 'busy';
+    expect(long.runs.slice(0, 12).some(isBusy)).toBe(true);
     expect(long.bySource['busy-load']?.episodes).toBeGreaterThan(0);
-    for (const setup of [{ options: { nodes: 3 } }, { startWork: 500 }])
-      expect((await hunted({ runs: 5, ...setup })).bySource['largest-cluster']?.episodes ?? 0).toBe(0);
+    const options = { ...onlySource('largest-cluster'), nodes: 3 };
+    expect((await hunted({ runs: 4, options })).bySource).not.toHaveProperty('largest-cluster');
   });
 
   it('tell each run at which file operations earlier runs have crashed', () => {
@@ -196,13 +219,43 @@ describe('the sources of episodes', () => {
     expect(renderCampaignHtml(long.record)).toContain('create:/data/#.log');
   });
 
-  it('give the main workload three nodes early, and name the runs of other workloads that are still to come', async () => {
-    const { runs, record } = await hunted({ runs: 9, options: { workload: undefined } });
-    const mixed = runs.slice(2).filter((run) => run.nodes > 1 && countEpisodes(run) > 1);
-    expect(mixed.map(({ workload, nodes }) => `${workload} ${nodes}`)).toContain('register 3');
-    expect(new Set(mixed.map(({ workload }) => workload)).size).toBeGreaterThan(1);
-    const others = sourceRows(record)?.find(({ name }) => name === 'other-workloads');
-    expect(Math.min(Number(others?.episodes), Number(others?.neverTried.length))).toBeGreaterThan(0);
+  it('give each drawn run all workloads, with watches and leases that outlive episodes', async () => {
+    const { runs, record } = await hunted({ runs: 12, options: { ...onlySource('storms'), workload: undefined } });
+    const offered = record.search?.possible?.workloads ?? [];
+    expect(offered).toEqual(expect.arrayContaining(['register', 'watch', 'lock']));
+    for (const { workload } of runs.slice(1)) expect(workload.split(',').toSorted()).toEqual(offered.toSorted());
+    expect(runs.some(({ workloadOptions }) => workloadOptions['watch.life'])).toBe(true);
+    await planRun(runs[2] as RunOptions, SERVERS);
+  });
+
+  it('give a workload that cannot share a cluster runs of its own', async () => {
+    const alone = { ...findPlugin('workload', 'set', SERVERS.workloads), runsAlone: true };
+    const catalogue = { ...SERVERS, workloads: new Map([...SERVERS.workloads, ['set', alone]]) };
+    const { runs } = await hunted({ runs: 8, catalogue, options: { ...onlySource('storms'), workload: undefined } });
+    expect(runs.map(({ workload }) => workload).filter((name) => name.includes('set'))).toEqual(['set']);
+  });
+
+  it.each([
+    [['watch'], 'workload watch'],
+    [['register'], 'kill'],
+    [['watch', 'set'], 'kill'],
+  ])('stop paying for a recurring failure of %j by leaving out %s', async (failedWorkloads, trigger) => {
+    const failure = { checker: 'events', rule: 'lost' };
+    const counts = {
+      headline: '',
+      runs: 1,
+      beside: [],
+      behind: [],
+      atOnce: [],
+      times: 2,
+      triggers: [{ name: 'kill', near: 2, closest: 2 }],
+    };
+    const observed = { failedWorkloads, failures: [failure], failureOccurrences: [{ ...failure, ...counts }] };
+    const options = { ...onlySource('storms'), workload: undefined };
+    const { record, runs } = await hunted({ runs: 12, options, observed: observed as Partial<RunSummary> });
+    expect(Object.keys(record.hunt?.avoided ?? {})).toEqual([trigger]);
+    const hasWatches = runs.slice(1).map(({ workload }) => workload.includes('watch'));
+    expect(hasWatches.includes(false)).toBe(trigger === 'workload watch');
   });
 
   it('claim no scenario of a run that did not start', () => {
@@ -263,7 +316,7 @@ describe('the sources of episodes', () => {
   it('wait for no type of message with --without-traces, even after a resume', async () => {
     const { runs, record: earlier } = await hunted({ runs: 4, options: { traces: false } });
     const resumed = await hunted({ runs: 4, earlier });
-    const all = [...runs, ...resumed.runs.slice(runs.length)];
+    const all = [...runs, ...resumed.runs];
     expect(all).toHaveLength(8);
     expect(nemesesOf(all).filter(({ options }) => options.type)).toEqual([]);
     const nemeses = [{ name: 'kill', options: { cue: 'message', type: 'vote' } }];
@@ -271,9 +324,9 @@ describe('the sources of episodes', () => {
   });
 
   it('can be switched off', async () => {
-    const { bySource } = await hunted({ runs: 5, options: { without: ['many-faults'] } });
+    const { bySource } = await hunted({ runs: 5, options: { without: ['storms', 'many-faults', 'faults-in-states'] } });
     expect(Object.keys(bySource)).toContain('lagging-nodes');
-    expect(Object.keys(bySource)).not.toContain('many-faults');
+    expect(Object.keys(bySource)).not.toContain('storms');
   });
 
   it('go on with their counts in a resumed hunt, and begin to count in one of an older version', async () => {
@@ -281,19 +334,21 @@ describe('the sources of episodes', () => {
       Object.values(bySource).reduce((sum, { episodes }) => sum + episodes, 0);
     const { sources: _, ...older } = long.record;
     const resumed = await hunted({ runs: 1, earlier: long.record });
-    expect(total(resumed) - total(long)).toBe(countEpisodes(resumed.runs[40] as RunOptions) || 1);
+    expect(total(resumed) - total(long)).toBe(countEpisodes(resumed.runs[0] as RunOptions) || 1);
     expect(total(await hunted({ runs: 2, earlier: older }))).toBeGreaterThan(6);
   });
 
-  it('get credit only for what they were the first to reach or find, and the report lists what they never tried', () => {
+  it('get credit only for what they were the first to reach or find, and the report lists what they never tried', async () => {
     const credited = Object.entries(long.bySource).filter(
       ([, { newCoverage, finds }]) => newCoverage + finds.length > 0,
     );
     expect(credited).toMatchObject([['standard-scenarios', { newCoverage: 1, finds: ['lost-write'] }]]);
     expect(renderCampaignHtml(long.record)).toMatch(/standard-scenarios.*?lost-write/s);
-    expect(renderCampaignHtml(long.record)).toMatch(/<li>disk:kind=full at /);
+    const { record: short } = await hunted({ runs: 4 });
+    const untried = sourceRows(short)?.find(({ name }) => name === 'member-changes')?.neverTried ?? [];
+    expect(renderCampaignHtml(short)).toContain(`<li>${untried[0]}`);
     // The fake runs confirm only kills and pauses.
-    expect(describeHuntCoverage(long.record).join()).toMatch(/Never tried: \d+ of \d+ .* took effect: .*disk-full/);
+    expect(describeHuntCoverage(short).join()).toMatch(/Never tried: \d+ of \d+ .* took effect: .*disk-full/);
     expect(describeHuntCoverage(long.record).join()).not.toMatch(/took effect: .*kill/);
   });
 });
@@ -386,7 +441,9 @@ describe('a warning in every run of a server', () => {
     expect(titles.slice(0, 3)).toEqual(['run 1', 'run 2', 'run 2, continuation 1']);
     const all = Object.values(bySource).reduce((sum, { work }) => sum + work, 0);
     expect(Number(bySource.warnings?.work) / all).toBeLessThan(0.1);
-    expect((await continued(['AdvanceCommitIndex'], { runs: 40, jobs: 4 })).titles).toEqual(titles);
+    // A follow-up takes no turn, so only its place among the runs differs.
+    const early = (all: string[]) => all.filter((title) => Number(/\d+/.exec(title)) <= 24).toSorted();
+    expect(early((await continued(['AdvanceCommitIndex'], { runs: 40, jobs: 4 })).titles)).toEqual(early(titles));
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { firstRun } from '../../../../../src/campaign/planner/sources/first-run.js';
-import { isSteady, steadyRun } from '../../../../../src/campaign/planner/steady-runs.js';
+import { firstRun } from '../../../../../src/campaign/drawing/first-run.js';
+import { isSteady, steadyRun } from '../../../../../src/campaign/drawing/steady-runs.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { CATALOGUE, played } from '../../../../scenarios/runs/played.js';
 

@@ -32,21 +32,12 @@ export class Remembered {
     return this.memory.played[scenario] === this.memory.build;
   }
 
-  get hasOpenLeads(): boolean {
-    return this.memory.episodes.some(({ lead }) => lead);
-  }
-
   hasReached(point: string): boolean {
     return Object.hasOwn(this.memory.points, point);
   }
 
   hasSeen(situation: string): boolean {
     return Object.hasOwn(this.memory.situations, situation);
-  }
-
-  /** How many episodes of the source {@link tally} has. */
-  episodesOf(source: string): number {
-    return Math.round(this.memory.sources[source]?.episodes ?? 0);
   }
 
   /** What earlier nights add to the tally by which episodes are planned. */

@@ -1,13 +1,15 @@
-import { groupBy } from '../../core/kernel/maps.js';
-import { kindsWith } from '../../core/ports/fault-kinds.js';
-import { isPlace } from '../../core/ports/places.js';
-import type { KnownFailure } from '../../results/store/known-failures.js';
-import type { TriggerCounts } from '../../results/store/occurrences.js';
-import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
-import type { HuntState } from '../../results/store/strategy-states.js';
-import { sumOfCounts, triggerOf, USUAL_SHARE } from '../../results/verdict/triggers.js';
-import type { RunFeasibility } from '../drawing/possible-runs.js';
-import { traitsOfOption } from '../unusual/option-traits.js';
+import { groupBy } from '../../../core/kernel/maps.js';
+import { kindsWith } from '../../../core/ports/fault-kinds.js';
+import { isPlace } from '../../../core/ports/places.js';
+import type { KnownFailure } from '../../../results/store/known-failures.js';
+import type { TriggerCounts } from '../../../results/store/occurrences.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
+import type { HuntState } from '../../../results/store/strategy-states.js';
+import { sumOfCounts, triggerOf, USUAL_SHARE } from '../../../results/verdict/triggers.js';
+import { combineWorkloads, workloadsOf } from '../../../run/catalogue/combined-workloads.js';
+import type { RunFeasibility } from '../../drawing/possible-runs.js';
+import type { RunSummary } from '../../runs/run-summary.js';
+import { traitsOfOption } from '../../unusual/option-traits.js';
 
 type Culprit = NonNullable<HuntState['culprits']>[number];
 
@@ -19,6 +21,9 @@ export const COMPARED_RUN_COUNT = { least: 3, most: 8 } as const;
  * `excess`. The cause is the most suspect trait, and those that are `nearly` as suspect.
  */
 const SUSPECT = { common: 0.75, excess: 0.3, nearly: 0.8 } as const;
+
+/** Begins a trigger that is a workload. */
+const WORKLOAD = 'workload ';
 
 /** The options of a nemesis that tell what it does. */
 const TELLING = ['kind', 'change', 'shape', 'damage', 'cue', 'at'] as const;
@@ -64,20 +69,32 @@ export function hasCause(run: RunOptions, causes: readonly (readonly string[])[]
 export function culpritOf(
   run: number,
   failure: string,
-  options: RunOptions,
+  { options, failedWorkloads = [] }: Pick<RunSummary, 'options' | 'failedWorkloads'>,
   counts: TriggerCounts | undefined,
 ): Culprit {
   const { avoids } = options;
+  // Damage to the data shows in several workloads, or in the main one, and the hunt must not go on without those.
+  const [workload] = failedWorkloads;
+  const isOfOne = failedWorkloads.length === 1 && workload !== workloadsOf(options)[0]?.workload;
   const own = counts && countEpisodes(options) > 0 && { counts: sumOfCounts([counts]) };
-  return { run, failure, traits: traitsOfRun(options), ...own, ...(avoids && { avoids }) };
+  return {
+    run,
+    failure,
+    traits: traitsOfRun(options),
+    ...own,
+    ...(avoids && { avoids }),
+    ...(isOfOne && { workload }),
+  };
 }
 
-/** What to avoid of the failures in episodes: their places, or the kind of fault if a failure recurs that no place explains. */
+/** What to avoid of the failures in episodes: their places. If a failure recurs all the same, its workload, or else its kind of fault. */
 export function triggersOf(culprits: readonly Culprit[]): string[] {
   const all = [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
     const runs = unexplained(alike).flatMap(({ counts }) => counts ?? []);
     const sum = sumOfCounts(runs);
-    return (runs.length > 1 && sum.times >= COMPARED_RUN_COUNT.least && triggerOf(sum, USUAL_SHARE)) || placesOf(alike);
+    if (runs.length < 2 || sum.times < COMPARED_RUN_COUNT.least) return placesOf(alike);
+    const [workload, ...others] = new Set(alike.map((each) => each.workload));
+    return workload && others.length === 0 ? WORKLOAD + workload : triggerOf(sum, USUAL_SHARE) || placesOf(alike);
   });
   return [...new Set(all)];
 }
@@ -108,7 +125,7 @@ function unexplained(alike: readonly Culprit[]): Culprit[] {
   return alike.filter(({ counts, avoids }) => !counts?.places || avoids?.some((place) => places.includes(place)));
 }
 
-/** The run that avoids this place, or is without the nemeses that may inject this kind of fault. Undefined if nothing changes. */
+/** The run that avoids this place, or is without this workload or the nemeses that may inject this kind of fault. Undefined if nothing changes. */
 export async function withoutTrigger(
   run: RunOptions,
   trigger: string,
@@ -116,6 +133,12 @@ export async function withoutTrigger(
 ): Promise<RunOptions | undefined> {
   const { avoids = [] } = run;
   if (isPlace(trigger)) return avoids.includes(trigger) ? undefined : { ...run, avoids: [...avoids, trigger] };
+  if (trigger.startsWith(WORKLOAD)) {
+    const all = workloadsOf(run);
+    const kept = all.filter(({ workload }) => WORKLOAD + workload !== trigger);
+    const mayDrop = kept.length > 0 && kept.length < all.length && !possible.target.givenOptions.workload;
+    return mayDrop ? { ...run, ...combineWorkloads(kept) } : undefined;
+  }
   const { without = [] } = possible.target.givenOptions;
   const rest = await possible.tolerable(run, [
     ...without,

@@ -1,8 +1,8 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import { withSufficientTimeLimit } from '../calibration/calibrate.js';
-import { formatMs } from '../drawing/option-space.js';
-import type { RunFeasibility } from '../drawing/possible-runs.js';
-import { type SteadyFault, steadyFaults } from '../drawing/steady-faults.js';
+import { formatMs } from './option-space.js';
+import type { RunFeasibility } from './possible-runs.js';
+import { type SteadyFault, steadyFaults } from './steady-faults.js';
 
 /** Operations a second. Few are enough to show an outage, and they make the long run cheap. */
 const RATE = 10;

@@ -1,28 +1,31 @@
-import type { Steps } from '../../../core/contracts/scenario-steps.js';
-import { Random } from '../../../core/kernel/random.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
-import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { changesOfLeader } from '../../../scenarios/leader-changes.js';
-import { aimableKinds } from '../../../scenarios/scripted-scenarios.js';
+import type { Steps } from '../../core/contracts/scenario-steps.js';
+import { Random } from '../../core/kernel/random.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { changesOfLeader } from '../../scenarios/leader-changes.js';
+import { aimableKinds } from '../../scenarios/scripted-scenarios.js';
 import {
   CUT_OFF_LEADER,
   KILL_OF_ALL,
   PAUSED_LEADER,
   POWER_LOSS_OF_ALL,
   type StandardScenario,
-} from '../../../scenarios/standard.js';
-import { leaderLoss, UNTIL_REPLACED } from '../../calibration/measuring-faults.js';
-import { auditNemeses } from '../../drawing/audits.js';
-import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
-import { type Episode, type RunWithEpisodes, withEpisodes } from '../../drawing/draw-episodes.js';
-import { drawNemesis, withFewRounds } from '../../drawing/draw-steps.js';
-import type { RunFeasibility } from '../../drawing/possible-runs.js';
-import { sparseRun } from '../../drawing/sparse-run.js';
-import { MEASURED_FAULT_COUNT } from '../../runs/observers/timing.js';
-import { steadyFaultsFor } from '../steady-runs.js';
+} from '../../scenarios/standard.js';
+import { leaderLoss, UNTIL_REPLACED } from '../calibration/measuring-faults.js';
+import { MEASURED_FAULT_COUNT } from '../runs/observers/timing.js';
+import { auditNemeses } from './audits.js';
+import { allowsAnyOptions } from './chosen-nemeses.js';
+import { type Episode, type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
+import { drawNemesis, withFewRounds } from './draw-steps.js';
+import type { RunFeasibility } from './possible-runs.js';
+import { sparseRun } from './sparse-run.js';
+import { steadyFaultsFor } from './steady-runs.js';
 
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first
 // episodes measure the pace. They do not depend on the hunt's seed, so every hunt of a program measures the same.
+
+/** The names of the standard scenarios that it plays. */
+export const IN_FIRST_RUN = [CUT_OFF_LEADER, POWER_LOSS_OF_ALL, KILL_OF_ALL, PAUSED_LEADER].map(({ name }) => name);
 
 /** The options of the first run, beside the system's defaults. They suit a slow server, and cost a fast one little. */
 const FIRST_RUN = { seed: 1, timeLimitMs: 5000, recoveryMs: 60_000, rate: 2, concurrency: 12 } as const;

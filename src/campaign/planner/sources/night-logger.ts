@@ -1,16 +1,15 @@
-import { sumByName } from '../../core/kernel/sum-by-name.js';
-import { hasRun } from '../../results/store/function-coverage.js';
-import type { RememberedEpisode } from '../../results/store/hunt-memory.js';
-import type { NightLog } from '../../results/store/night-log.js';
-import { episodeNumbers } from '../../results/store/run-record.js';
-import type { RunSummary } from '../runs/run-summary.js';
-import { pointOfFunction, pointOfHash, pointOfSign } from '../unusual/points.js';
-import { tallyNamesOf } from './episodes/episode-source.js';
-import { episodeIn, suitsAnyBuild } from './episodes/remembered.js';
-import { warningsToFollow } from './follow-ups/continuations.js';
-import { namesOf } from './follow-ups/follow-warnings.js';
-import type { Search } from './search.js';
-import type { Plan, Source, Turn, TurnRuns } from './source.js';
+import { sumByName } from '../../../core/kernel/sum-by-name.js';
+import { hasRun } from '../../../results/store/function-coverage.js';
+import type { RememberedEpisode } from '../../../results/store/hunt-memory.js';
+import type { NightLog } from '../../../results/store/night-log.js';
+import { episodeNumbers } from '../../../results/store/run-record.js';
+import type { RunSummary } from '../../runs/run-summary.js';
+import { pointOfFunction, pointOfHash, pointOfSign } from '../../unusual/points.js';
+import { warningsToFollow } from '../follow-ups/continuations.js';
+import { namesOf } from '../follow-ups/follow-warnings.js';
+import { episodeIn, suitsAnyBuild } from '../memory/remembered.js';
+import type { Search } from '../search.js';
+import { type Plan, type Source, type Turn, type TurnRuns, tallyNamesOf } from '../source.js';
 
 /** A coverage point of the protocol, with its rough count: `state split vote ×4`. */
 const SITUATION = /^((?:state|outcome|action) .*) ×\d+$/;
@@ -41,7 +40,7 @@ class NightLogger implements Source {
     const { log } = this;
     const [run] = made;
     for (const each of made) this.countTime(each);
-    if (plan.isSteered) return;
+    if (plan.isFixed) return;
     if (!this.search.episodes && !run.stoppedBy) this.countScenarios(plan, run);
     const episodes = [...this.rareEpisodesOf(run), ...this.openLeadsOf(run)].filter(suitsAnyBuild);
     log.episodes = [...log.episodes, ...episodes].slice(-MOST_EPISODES);
@@ -71,7 +70,7 @@ class NightLogger implements Source {
 
   private countScenarios({ origins = [] }: Plan, { verdict }: RunSummary): void {
     const { log } = this;
-    const once = Object.fromEntries(origins.flatMap(tallyNamesOf).map((name) => [name, 1]));
+    const once = Object.fromEntries(origins.flatMap((origin) => tallyNamesOf(origin)).map((name) => [name, 1]));
     log.tried = sumByName([log.tried, once]);
     if (verdict === 'unknown') log.inconclusive = sumByName([log.inconclusive, once]);
   }

@@ -1,8 +1,51 @@
 import { episodeNumbers } from '../../../results/store/run-record.js';
 import { type EpisodeSources, type EpisodeSourcesDelta, sumOfSources } from '../../../results/store/sources.js';
 import type { RunSummary } from '../../runs/run-summary.js';
-import type { Origin, TallyNames } from '../source.js';
-import { tallyNamesOf } from './episode-source.js';
+import { type Origin, type SharedSource, tallyNamesOf } from '../source.js';
+
+/** The name under which the runs with so many nodes are counted. */
+export function nameOfSize(nodes: number): string {
+  return `${nodes} nodes`;
+}
+
+/** What has been tried, and what each source has cost. Episodes that are only planned count at their source's usual cost. */
+export class Tally {
+  private readonly measured: EpisodeSources['bySource'];
+  private readonly usualWork: number;
+  private readonly plannedEpisodes = new Map<string, number>();
+  private readonly plannedNames = new Map<string, number>();
+
+  /**
+   * @param own the episodes of this search that have ended
+   * @param elsewhere those of earlier nights and of other shards
+   */
+  constructor(
+    private readonly own = sumOfSources([]),
+    private readonly elsewhere = sumOfSources([]),
+  ) {
+    const sum = sumOfSources([{ bySource: own.bySource }, { bySource: elsewhere.bySource }]);
+    this.measured = sum.bySource;
+    this.usualWork = meanEpisodeWork(sum);
+  }
+
+  readonly triedTonight = (name: string): number => (this.own.tried[name] ?? 0) + (this.plannedNames.get(name) ?? 0);
+
+  readonly tried = (name: string): number => this.triedTonight(name) + (this.elsewhere.tried[name] ?? 0);
+
+  add(origin: Origin): void {
+    const increase = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
+    increase(this.plannedEpisodes, origin.source);
+    for (const name of tallyNamesOf(origin)) increase(this.plannedNames, name);
+  }
+
+  /** With half of its next episode, so that large shares come first at the start. */
+  workOf({ name, cost = 1 }: SharedSource): number {
+    const { work = 0, episodes = 0 } = this.measured[name] ?? {};
+    // A single episode says little, so the mean begins at the declared cost.
+    const mean = (work + cost * this.usualWork) / (episodes + 1);
+    return work + mean * ((this.plannedEpisodes.get(name) ?? 0) + 0.5);
+  }
+}
 
 /** An episode, and how many coverage points it has reached first. */
 export interface NovelEpisode {
@@ -52,7 +95,7 @@ export function tallyRun(
     faults: Object.fromEntries(Object.entries(counts.faults).map(([kind, { confirmed }]) => [kind, confirmed])),
     reached: newAmong(yields?.start.reached),
     showsFunctions,
-    startCost: yields?.start.work && yields.episodes[0]?.work ? yields.start.work / yields.episodes[0].work : undefined,
+    startCost: startCostOf(yields),
   };
   return {
     sources: sumOfSources([before, ...episodes.map(({ part }) => part), whole]),
@@ -60,23 +103,17 @@ export function tallyRun(
   };
 }
 
-/** Adds episodes that have not ended, at the cost that those of their sources usually have. */
-export function tallyPlanned(before: EpisodeSources, origins: readonly Origin[]): EpisodeSources {
-  const planned = origins.map(({ source, ...names }) => ({
-    bySource: { [source]: { episodes: 1, work: meanEpisodeWork(before, source) } },
-    tried: triedOnce(names),
-  }));
-  return sumOfSources([{ ...before, reached: [] }, ...planned]);
+/** How many episodes like the first cost as much as the run's start. */
+export function startCostOf(yields: RunSummary['yields']): number | undefined {
+  const { work, ownWork = work } = yields?.episodes[0] ?? {};
+  return yields?.start.work && ownWork ? yields.start.work / ownWork : undefined;
 }
 
-/** The mean work of an episode. That of one source begins at the mean of all, because a single episode says little. */
-export function meanEpisodeWork(sources: EpisodeSources | undefined, source = ''): number {
+function meanEpisodeWork(sources: EpisodeSources | undefined): number {
   const all = Object.values(sources?.bySource ?? {});
-  const ofAll = all.reduce((sum, each) => sum + each.work, 0) / all.reduce((sum, each) => sum + each.episodes, 0) || 1;
-  const { work = 0, episodes = 0 } = sources?.bySource[source] ?? {};
-  return (work + ofAll) / (episodes + 1);
+  return all.reduce((sum, each) => sum + each.work, 0) / all.reduce((sum, each) => sum + each.episodes, 0) || 1;
 }
 
-function triedOnce(counted: TallyNames): EpisodeSources['tried'] {
+function triedOnce(counted: Omit<Origin, 'source'>): EpisodeSources['tried'] {
   return Object.fromEntries(tallyNamesOf(counted).map((name) => [name, 1]));
 }

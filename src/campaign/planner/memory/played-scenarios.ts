@@ -1,19 +1,22 @@
-import type { ClusterTrait } from '../../core/contracts/scenario.js';
-import { countEpisodes } from '../../results/store/run-record.js';
-import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
-import { ALL_STANDARD_SCENARIOS, STANDARD_SCENARIOS, type StandardScenario } from '../../scenarios/standard.js';
-import { pausesThreads } from '../drawing/audits.js';
-import type { RunDrawer } from '../drawing/draw-run.js';
-import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
-import type { Remembered } from './episodes/remembered.js';
+import type { ClusterTrait } from '../../../core/contracts/scenario.js';
+import { countEpisodes } from '../../../results/store/run-record.js';
+import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
+import type { HuntState, StandardScenariosState } from '../../../results/store/strategy-states.js';
+import { ALL_STANDARD_SCENARIOS, STANDARD_SCENARIOS, type StandardScenario } from '../../../scenarios/standard.js';
+import { pausesThreads } from '../../drawing/audits.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
+import type { Plan } from '../source.js';
+import type { Remembered } from './remembered.js';
+
+/** The source of a later night's first run. Each night has one, which must not use up the standard scenarios' share. */
+export const MEASURING = 'measuring';
 
 /** The standard scenario of a run, or that of each episode. */
 type Names = readonly (string | undefined)[];
 
 /** Keeps in a hunt's state which standard scenarios are still to be played. */
 export class PlayedScenarios {
-  /** By the number of a run in progress. */
-  private readonly playing = new Map<number, Names>();
   private readonly postponed: string[] = [];
   private surveyed: Promise<StandardScenario[]> | undefined;
 
@@ -65,17 +68,13 @@ export class PlayedScenarios {
   }
 
   /**
-   * The standard scenarios of the episodes that runs have left out since the last call, as after a violation. In a resumed
-   * hunt, the first call gives all that are still to be played.
+   * The standard scenarios that runs have left out since the last call, as after a violation. In a resumed hunt, the first
+   * call gives those that have lost their turn.
    */
   takePostponed(): string[] {
     if (this.isJustResumed) this.postponed.push(...this.leftOver());
     this.isJustResumed = false;
     return this.postponed.splice(0);
-  }
-
-  expect(number: number, names: Names): void {
-    this.playing.set(number, names);
   }
 
   /** Notes that these scenarios have had their turn. Those that are still unplayed get no other. */
@@ -89,11 +88,12 @@ export class PlayedScenarios {
   }
 
   /** @param wallMs the real time that the hunt has taken so far */
-  learn(number: number, run: RunSummary, wallMs: number): void {
+  learn(number: number, { origins = [] }: Plan, run: RunSummary, wallMs: number): void {
     const { options, stoppedBy, counts } = run;
-    const scenarios = this.playing.get(number) ?? [];
-    this.playing.delete(number);
-    if (this.state && scenarios.length > 0 && isInterrupted(run))
+    const isStandard = (source: string) => source === STANDARD_EPISODE_SOURCE || source === MEASURING;
+    if (!origins.some(({ source }) => isStandard(source))) return;
+    const scenarios = origins.map(({ source, name }) => (isStandard(source) ? name : undefined));
+    if (this.state && isInterrupted(run))
       this.state.interrupted = [...(this.state.interrupted ?? []), ...scenarios.flatMap((name) => name ?? [])];
     if (stoppedBy === 'harness') this.giveUp(scenarios);
     if (!this.state || stoppedBy) return;
@@ -105,15 +105,19 @@ export class PlayedScenarios {
     const unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
     this.state.unplayed = unplayed;
     this.giveUp(begun);
-    for (const name of unplayed) if (scenarios.includes(name) && !begun.includes(name)) this.postponed.push(name);
+    const isLeftOut = (name: string) => scenarios.includes(name) && !begun.includes(name) && !this.ranEarlier(name);
+    this.postponed.push(...unplayed.filter(isLeftOut));
     if (played.length > 0 && unplayed.every((name) => this.state?.impossible.includes(name)))
       this.state.completed ??= { run: number, wallMs };
   }
 
   /** The unplayed standard scenarios, without those that would wait for functions that Assay cannot see. */
   private leftOver(): string[] {
-    const { showsFunctions } = this.drawer.target;
-    return ALL_STANDARD_SCENARIOS.filter(({ name }) => this.state?.unplayed.includes(name) && !this.ranEarlier(name))
+    const { showsFunctions, givenOptions, traits } = this.drawer.target;
+    const { unplayed = [], interrupted = [] } = this.state ?? {};
+    // In real time, the prefix begins again.
+    if (!givenOptions.episodes) return traits.replayable ? unplayed.filter((name) => interrupted.includes(name)) : [];
+    return ALL_STANDARD_SCENARIOS.filter(({ name }) => unplayed.includes(name) && !this.ranEarlier(name))
       .filter(({ variants }) => showsFunctions || !variants.flat().some(pausesThreads))
       .map(({ name }) => name);
   }
@@ -124,7 +128,7 @@ export class PlayedScenarios {
     if (!state) return [];
     const possible = await drawer.possibleScenarios();
     state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
-    // Reports and the forecast have them in the order in which they are played.
+    // Reports have them in the order in which they are played.
     const due = possible.map(({ name }) => name).filter((name) => state.all?.includes(name));
     const order = [...due];
     state.all &&= state.all.map((name) => (due.includes(name) && order.shift()) || name);

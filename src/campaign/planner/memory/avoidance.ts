@@ -1,12 +1,13 @@
-import { getOrAdd } from '../../core/kernel/maps.js';
-import { Random } from '../../core/kernel/random.js';
-import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
-import type { HuntState } from '../../results/store/strategy-states.js';
-import { nameOf } from '../../results/verdict/failure.js';
-import { causeAmong } from '../../results/verdict/occurrences.js';
-import { withKnownWaits } from '../runs/known-waits.js';
-import type { RunSummary } from '../runs/run-summary.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
+import { Random } from '../../../core/kernel/random.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
+import type { HuntState } from '../../../results/store/strategy-states.js';
+import { nameOf } from '../../../results/verdict/failure.js';
+import { causeAmong } from '../../../results/verdict/occurrences.js';
+import { withKnownWaits } from '../../runs/known-waits.js';
+import type { RunSummary } from '../../runs/run-summary.js';
+import type { HuntContext, Turn } from '../source.js';
 import {
   COMPARED_RUN_COUNT,
   causesOf,
@@ -17,10 +18,12 @@ import {
   triggersOfKnown,
   withoutTrigger,
 } from './causes.js';
-import type { HuntContext } from './source.js';
 
 /** The share of the runs without a trigger that the hunt has inferred. It may be wrong, and other bugs may need that fault. */
 const SUSPECTED = 0.7;
+
+/** The share of the runs that gives way if it would likely repeat a failure. The others may show what that leads to. */
+const REDRAWN = 0.85;
 
 /** Causes are judged by this many of the latest runs with new coverage. */
 const COMPARED_LEADS = 24;
@@ -50,7 +53,7 @@ export class FailureAvoidance {
   ) {}
 
   /** Often leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
-  async of(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
+  async of({ number, seed }: Turn, drawn: RunOptions): Promise<RunOptions> {
     const known = (this.record.known?.failures ?? []).flatMap((entry, index) => {
       const alike = this.culpritsFor(number).filter(({ failure }) => failure === `${KNOWN}${index + 1}`);
       return triggersOfKnown(entry, alike, countEpisodes(drawn) > 0);
@@ -70,24 +73,26 @@ export class FailureAvoidance {
     return run;
   }
 
-  /** The same, but a run that would lose all its faults stays as it is. */
-  async ofWholeRun(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
-    const run = await this.of(number, seed, drawn);
+  /** The same, but a run that would lose all its faults keeps them. It also gives up the waits whose failures are stored. */
+  async ofWholeRun(turn: Turn, drawn: RunOptions): Promise<RunOptions> {
+    const run = await this.of(turn, drawn);
     if (nemesesIn(run) > 0) return withKnownWaits(run, this.record);
-    this.avoided.delete(number);
+    this.avoided.delete(turn.number);
     return withKnownWaits(drawn, this.record);
   }
 
+  /** Whether the run would keep all its faults, and is not too much like the failed runs. */
+  async allows(turn: Turn, run: RunOptions): Promise<boolean> {
+    const isLikely = countEpisodes(run) === 0 && this.mayRepeat(turn.number, run);
+    if (isLikely && new Random(run.seed).fork('avoided').chance(REDRAWN)) return false;
+    return (await this.of(turn, run)).nemeses.length === run.nemeses.length;
+  }
+
   /** Whether the run has what the failed runs have in common, and recent runs with new coverage lack. */
-  mayRepeat(number: number, run: RunOptions): boolean {
+  private mayRepeat(number: number, run: RunOptions): boolean {
     const leads = this.hunt.state.leads.filter((lead) => this.teaches(lead.run, number)).slice(-COMPARED_LEADS);
-    return hasCause(
-      run,
-      causesOf(
-        this.culpritsFor(number),
-        leads.map(({ options }) => options),
-      ),
-    );
+    const innocent = leads.map(({ options }) => options);
+    return hasCause(run, causesOf(this.culpritsFor(number), innocent));
   }
 
   /** The failed runs that the run with this number learns from. */
@@ -106,7 +111,7 @@ export class FailureAvoidance {
   }
 
   private blame(number: number, run: RunSummary): void {
-    const { failures, later = [], known = [], failureOccurrences = [], knownCounts = [], options } = run;
+    const { failures, later = [], known = [], failureOccurrences = [], knownCounts = [] } = run;
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
     const names = [...seen.map(nameOf), ...known.map((index) => `${KNOWN}${index + 1}`)];
     // What follows from another failure has no trigger of its own.
@@ -120,7 +125,7 @@ export class FailureAvoidance {
       const { culprits = [] } = this.hunt.state;
       const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
       if (alike.length >= COMPARED_RUN_COUNT.most) continue;
-      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, options, allCounts[index])];
+      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, run, allCounts[index])];
     }
   }
 }

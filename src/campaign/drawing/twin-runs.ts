@@ -1,9 +1,9 @@
-import { clamp } from '../../../core/kernel/bounds.js';
-import { TWINNED_LEADER } from '../../../scenarios/standard.js';
-import { type RunWithEpisodes, withEpisodes } from '../../drawing/draw-episodes.js';
-import { formatMs } from '../../drawing/option-space.js';
-import type { RunFeasibility } from '../../drawing/possible-runs.js';
-import { sparseRun } from '../../drawing/sparse-run.js';
+import { clamp } from '../../core/kernel/bounds.js';
+import { TWINNED_LEADER } from '../../scenarios/standard.js';
+import { type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
+import { formatMs } from './option-space.js';
+import type { RunFeasibility } from './possible-runs.js';
+import { sparseRun } from './sparse-run.js';
 
 const LOAD = { timeLimitMs: 5000, recoveryMs: 60_000, rate: 4, concurrency: 12 } as const;
 

@@ -1,0 +1,23 @@
+import type { Tally } from '../memory/tally.js';
+import { type Offer, type SharedSource, type Slot, type Source, tallyNamesOf } from '../source.js';
+
+/** Sorts the sources by their work per share. */
+export function furthestBehindFirst(sources: readonly SharedSource[], tally: Tally): SharedSource[] {
+  const used = new Map(sources.map((source) => [source, tally.workOf(source) / source.share]));
+  return sources.toSorted((left, right) => (used.get(left) ?? 0) - (used.get(right) ?? 0));
+}
+
+/** What the source has for the slot. Its scenarios take turns, and so do the variants of each. */
+export async function leastTriedFirst(source: Source, slot: Slot): Promise<Offer[]> {
+  const offers = (await source.offers?.(slot)) ?? [];
+  const isFirst = (offer: Offer) => Number('isFirst' in offer && offer.isFirst);
+  const isOpen = (offer: Offer) => !source.playsOnce || slot.triedTonight(tallyNamesOf(offer).at(-1) ?? '') === 0;
+  return (source.isOrdered ? offers : slot.random.shuffle(offers)).filter(isOpen).sort((left, right) => {
+    const others = tallyNamesOf(right).map(slot.tried);
+    return (
+      tallyNamesOf(left)
+        .map((name, index) => slot.tried(name) - (others[index] ?? 0))
+        .find(Boolean) ?? isFirst(right) - isFirst(left)
+    );
+  });
+}

@@ -1,0 +1,69 @@
+import { USERS_SCENARIOS } from '../../../core/contracts/scenario.js';
+import { CRASH_EPISODE_SOURCE } from '../../../results/store/sources.js';
+import { STORMS } from '../../../scenarios/storms.js';
+import { isScripted } from '../../drawing/chosen-nemeses.js';
+import { CHOSEN_SOURCE, isLeftOut, LOT_SOURCE, OTHER_SCENARIOS } from '../../drawing/scenario-table.js';
+import { LASTING_FAULTS } from '../../drawing/steady-runs.js';
+import type { Search } from '../search.js';
+import type { SharedSource, Source } from '../source.js';
+import { stepsByLot } from './conformance.js';
+import { OWN_NEMESES } from './own-plugins.js';
+import { largestCluster, lastingFaults, singleNode } from './own-runs.js';
+import { storms } from './storms.js';
+import { openLeads, RARE_ASSERTIONS, rareAssertions, variations } from './variations.js';
+import { otherScenarios, writtenScenarios } from './written-scenarios.js';
+
+export interface Shares extends Pick<SharedSource, 'name' | 'cost' | 'isOrdered'> {
+  /** Its share of the work, where runs have episodes. Default: none. */
+  readonly episodes?: number;
+  /** Its share of the runs, where they have none. These are whole numbers. Default: none. */
+  readonly runs?: number;
+  /** Default: it plays the scenarios that name it. */
+  readonly of?: (search: Search, name: string) => Source | undefined;
+}
+
+/** The sources that `--without` can name. The manual describes each. */
+// biome-ignore format: a table
+export const SHARES: readonly Shares[] = [
+  { name: STORMS,               episodes: 16, cost: 2, of: storms },
+  { name: 'compound-faults',    episodes: 12, isOrdered: true },
+  { name: LOT_SOURCE,           episodes: 5,  runs: 4, cost: 5, of: stepsByLot },
+  { name: 'other-workloads',    episodes: 2,  isOrdered: true },
+  { name: 'thread-pauses',      episodes: 2,  isOrdered: true },
+  { name: 'lagging-nodes',      episodes: 2 },
+  { name: 'leader-changes',     episodes: 2 },
+  { name: CRASH_EPISODE_SOURCE, episodes: 2 },
+  { name: 'operator-actions',   episodes: 2 },
+  { name: 'member-changes',     episodes: 1 },
+  { name: 'bad-disks',          episodes: 1 },
+  { name: 'bad-networks',       episodes: 1 },
+  { name: 'busy-load',          episodes: 1 },
+  { name: 'largest-cluster',    episodes: 1,  of: largestCluster },
+  { name: 'single-node',        episodes: 1,  cost: 0.5, of: singleNode },
+  { name: 'variations',         episodes: 2,  runs: 2, of: variations },
+  { name: OTHER_SCENARIOS,      episodes: 1,  runs: 2, of: otherScenarios },
+  { name: LASTING_FAULTS,       episodes: 1,  runs: 2, cost: 5, of: lastingFaults },
+  // Only some hunts have these.
+  { name: RARE_ASSERTIONS,      episodes: 8,  of: rareAssertions },
+  { name: 'open-leads',         episodes: 8,  of: openLeads },
+  { name: 'bare-quorums',       episodes: 16 },
+  { name: 'twins',              episodes: 32 },
+  { name: OWN_NEMESES,          episodes: 4 },
+  { name: USERS_SCENARIOS,      episodes: 4 },
+  { name: CHOSEN_SOURCE,        episodes: 32 },
+  // Storms have taken their place. Random runs still draw the scenarios of the first.
+  { name: 'many-faults' },
+  { name: 'faults-in-states' },
+];
+
+/** The sources that have a share on this cluster, and that `--nemesis` and `--without` leave. */
+export function sharedSources(search: Search): SharedSource[] {
+  const { target } = search.drawer;
+  const isAllowed = (name: string) =>
+    search.episodes && isScripted(target.givenOptions.nemeses) ? name === CHOSEN_SOURCE : !isLeftOut(name, target);
+  return SHARES.flatMap(({ episodes, runs, of = writtenScenarios, cost, ...row }) => {
+    const share = search.episodes ? episodes : runs;
+    const source = share && isAllowed(row.name) && of(search, row.name);
+    return source ? { ...source, ...row, share, cost: search.episodes && cost } : [];
+  });
+}

@@ -1,0 +1,28 @@
+import { variantsOf } from '../../drawing/scenario-table.js';
+import { nameOfFault, singleFaults } from '../../drawing/single-faults.js';
+import type { Search } from '../search.js';
+import type { Source } from '../source.js';
+
+/** Each storm also gets so many `kinds` of fault once, at any moment. */
+const FURTHER = { kinds: 2, pace: { pausesMs: [300, 5000], fillsMs: 0 } } as const;
+
+/** Plays the layers of a storm that the run can have, and the least tried kinds of fault, so that all kinds get a turn. */
+export function storms({ drawer }: Search, source: string): Source {
+  const own = drawer.table.filter((scenario) => scenario.source === source);
+  return {
+    async offers(slot) {
+      const further = slot.random
+        .shuffle(await singleFaults(slot.possible))
+        .sort((left, right) => slot.tried(nameOfFault(left)) - slot.tried(nameOfFault(right)))
+        .slice(0, FURTHER.kinds);
+      return own.flatMap((scenario) =>
+        variantsOf(scenario, slot, slot.random).map((layers) => ({
+          name: scenario.name,
+          parts: further.map(nameOfFault),
+          steps: [...layers, ...further.map((fault) => ({ ...fault, ...FURTHER.pace }))],
+          isDivisible: true as const,
+        })),
+      );
+    },
+  };
+}
