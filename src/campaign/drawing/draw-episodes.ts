@@ -113,6 +113,9 @@ export class EpisodeDrawer {
     if (target.isVariable && outrunsLog === !this.first.hasTinyLimits) return false;
     // Healing a majority first would add a partition to each of many brief holds.
     if (this.run.heal && (mayStick === false || schedule.some(pausesThreads))) return false;
+    // Thread pauses give the whole run a second processor, which adds almost half to its cost.
+    if (schedule.some(pausesThreads) && !this.run.processors && !this.first.run.nemeses.some(pausesThreads))
+      return false;
     // A race is within one node, and the operations around each hold cost all nodes.
     if (isLarge(this.run) && !target.sizes().every((nodes) => isLarge({ nodes })) && schedule.some(pausesThreads))
       return false;

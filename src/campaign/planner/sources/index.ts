@@ -14,7 +14,7 @@ import { testCommandRuns } from './test-commands.js';
 import { leadRecorder } from './variations.js';
 
 /** The shares of the sources that no flag switches off. That of the random runs makes the sum odd, so that all lanes get all sources. */
-const SHARES = { standard: { episodes: 9, runs: 4 }, random: 15 } as const;
+const SHARES = { standard: { episodes: 14, runs: 4 }, random: 15 } as const;
 
 export interface Sources {
   /** Those with a prefix or a queue, and those that learn from runs. */
