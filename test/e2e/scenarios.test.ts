@@ -25,8 +25,8 @@ it('a new scenario is listed, played by name, counted by a hunt, and replayed wi
   expect(options).toMatchObject({ workloadOptions: { keys: '2' }, systemOptions: { preVote: 'true' } });
   expect(counts.faults.kill.confirmed).toBe(1);
 
-  const summary = await printed('hunt raft --backend sim --runs 16 --seed 1 --jobs 1 --workload register');
-  expect(summary).toMatch(/^Your scenarios: mine in [1-9]\d* of 16 runs\.$/m);
+  const summary = await printed('hunt raft --backend sim --runs 20 --seed 1 --jobs 1 --workload register');
+  expect(summary).toMatch(/^Your scenarios: mine in [1-9]\d* of 20 runs\.$/m);
 
   rmSync(join(folder, 'scenarios'), { recursive: true });
   const again = JSON.parse(await printed(`${replay.replace('npx --no assay ', '')} --json`));

@@ -45,6 +45,7 @@ export class BugShrinkBacklog implements ShrinkBacklog {
     private readonly state: BugsState,
     private readonly bugs: readonly Bug[],
     private readonly environment: QueueEnvironment & { readonly perform: PerformRun; onStored(runId: string): void },
+    private readonly examiner = { shrinkOccurrence, measureOldBuild },
   ) {}
 
   needsTime(): boolean {
@@ -140,7 +141,7 @@ export class BugShrinkBacklog implements ShrinkBacklog {
     const { record, state } = this;
     const { perform, onStored } = this.environment;
     const settings = { ...given, record, perform, onStored, label: 'finding the faults that the bug needs' };
-    const { schedule, options, runId } = await shrinkOccurrence(occurrence, found, settings);
+    const { schedule, options, runId } = await this.examiner.shrinkOccurrence(occurrence, found, settings);
     if (schedule.isUnshrunk) {
       // Ctrl-C says nothing about how hard the bug is to shrink.
       if (!given.signal.aborted) this.postpone(occurrence);
@@ -156,7 +157,7 @@ export class BugShrinkBacklog implements ShrinkBacklog {
     state.occurrences = [...state.occurrences.filter((each) => each !== occurrence), occurrence];
     const { entries } = groupByBug(this.bugs, state, state);
     if (!entries.some(({ bug }) => bug.schedules.some(({ file }) => file === schedule.file))) return;
-    const tries = await measureOldBuild(
+    const tries = await this.examiner.measureOldBuild(
       options,
       new BugReplayer(options, schedule.shows, { ...settings, label: 'measuring how often the bug occurs' }),
     );

@@ -30,7 +30,7 @@ interface Wanted {
   /** Where in the table the first scenario lies, from 0 to 1. */
   readonly first?: number | undefined;
   /** Default: drawn. */
-  readonly outline?: Pick<RunOutline, 'nodes' | 'workload'>;
+  readonly outline?: Pick<RunOutline, 'nodes' | 'workload' | 'isAlone'>;
 }
 
 /** The cheapest cluster in which a majority can disagree with the rest. */
@@ -101,7 +101,7 @@ export class RunDrawer {
       : Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
     return this.firstPossible(seed, {
       table: tableOf(variants, name),
-      outline: { nodes, workload },
+      outline: { nodes, workload, isAlone: workload.name === prefers },
     });
   }
 
@@ -151,7 +151,7 @@ export class RunDrawer {
     const wantsTiny =
       runPreferencesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);
     const hasTinyLimits = target.isVariable && !hasDefaults && wantsTiny;
-    const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits };
+    const outline = { nodes, workload, isAlone: wanted.outline?.isAlone, schedule, hasDefaults, hasTinyLimits };
     const run = freshRun(target, CLUSTER_KIND_TRAITS[this.kind].outline?.(outline, target, random) ?? outline, random);
     const processors = cluster.possible.hasProcessors && !hasDefaults && random.fork('processors').pick(PROCESSORS);
     return { run: { ...run, ...(processors && { processors }) }, scenarios: names, steps: schedule, hasTinyLimits };

@@ -69,6 +69,8 @@ export function withRunOptions(drawn: DrawnRun, options: Partial<RunOptions>): D
 export interface RunOutline {
   readonly nodes: number;
   readonly workload: Workload;
+  /** Whether a run with episodes has only this workload. Default: it has all that can share a cluster with it. */
+  readonly isAlone?: boolean | undefined;
   readonly schedule: Steps;
   /** Whether the system's options keep their defaults. */
   readonly hasDefaults: boolean;
@@ -116,7 +118,8 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
   const waits =
     target.judgesHeals && !hasDefaults && (wishes.mayStick ?? random.fork('heal').chance(scale.shares.majorityFirst));
   const isBusy = wishes.isBusy && takesHighestRate(workload);
-  const group = givenOptions.episodes && target.workloadGroups.find((all) => all.includes(workload));
+  const group =
+    givenOptions.episodes && !outline.isAlone && target.workloadGroups.find((all) => all.includes(workload));
   const parts = (group || [workload]).map((each) =>
     drawWorkloadOptions(target, each, { isBusy, hasDefaults, faultTempo }, group ? random.fork(each.name) : random),
   );

@@ -53,7 +53,7 @@ export function scenarioTable(target: TargetSystem): readonly Scenario[] {
 
 /** Whether `--without` takes the scenarios of this source out of the table. In the other cases, it only stops the source. */
 function losesRows(source: string, target: TargetSystem): boolean {
-  // With episodes, `many-faults` still mixes them into its own.
+  // With episodes, only its source plays a scenario.
   if (target.givenOptions.episodes) return false;
   // The source plays those that this cluster does not draw. The others stay in the random runs.
   return source !== OTHER_SCENARIOS && isLeftOut(source, target);

@@ -35,6 +35,9 @@ export class Planner {
   private readonly cases: ConformanceRuns | undefined;
   /** The real time that the search had taken before it was resumed. */
   private readonly earlierMs: number;
+  private readonly firstNumber: number;
+  /** How many follow-ups have begun. */
+  private followed = 0;
   private errorsInARow = 0;
   private hasComeUp = false;
 
@@ -54,6 +57,7 @@ export class Planner {
     );
     const standard = new PlayedScenarios(state.classics, drawer, state.lastRun > 0, remembered);
     this.earlierMs = record.wallMs;
+    this.firstNumber = state.lastRun + 1;
     this.search = { ...hunt, record, overlap, avoidance, remembered, standard, episodes };
     this.cases = suite && new ConformanceRuns(this.search, suite);
     const pace = cluster.pace?.(record);
@@ -67,6 +71,7 @@ export class Planner {
     const { state, options, overlap } = this.search;
     const { ends = [0] } = state;
     for (let number = state.lastRun + 1; ; number++) {
+      if (this.needsRoomForFollowUps(number)) yield 'wait';
       // A resumed hunt may begin with a follow-up, and the suite must know its turns by then.
       await this.scheduler.prefix();
       if (!this.cluster.awaitsPace?.(number)) yield* this.followUps(number);
@@ -112,10 +117,19 @@ export class Planner {
     return (await this.scheduler.prefix()).length;
   }
 
+  /** Whether the turns in progress may need all that is left of `--runs` to follow their warnings. */
+  private needsRoomForFollowUps(number: number): boolean {
+    const { environment, state, drawer } = this.search;
+    if (drawer.kind !== 'guests' && drawer.kind !== 'simulatedServers') return false;
+    const inProgress = number - 1 - state.lastRun;
+    return inProgress > 0 && number - this.firstNumber + this.followed + inProgress >= (environment.runs ?? Infinity);
+  }
+
   private async *followUps(number: number): AsyncGenerator<WorkUnit> {
     while (this.mayGoOn()) {
       const plan = await this.firstOf((source) => source.followUp?.(number));
       if (!plan) return;
+      this.followed++;
       yield this.unitOf({ number: plan.number, seed: plan.options.seed }, async () => plan);
     }
   }

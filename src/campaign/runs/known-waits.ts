@@ -40,7 +40,7 @@ export function withKnownWaits(
     !known?.failures.some((each) => each.checker === checker);
   const waits = failures.filter(failsHunt).flatMap(({ checker, rule }) => WAIT_OF[checker]?.[rule] ?? []);
   if (waits.length === 0 || countEpisodes(options) === 0) return options;
-  const { electionMs = Number.POSITIVE_INFINITY, restartMs = 0 } = hunt?.timing ?? {};
+  const { electionMs = Number.POSITIVE_INFINITY, startMs = 0, restartMs = startMs } = hunt?.timing ?? {};
   // An episode that has waited this long for service is its run's last anyway.
   const mostMs = RECOVERY_WAIT_SHARE * options.recoveryMs;
   const ms = Math.round(Math.max(PATIENCE.leastMs, Math.min(mostMs, restartMs + PATIENCE.elections * electionMs)));

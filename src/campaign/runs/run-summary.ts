@@ -146,10 +146,12 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
   );
   const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
   const [workloads, failedWorkloads] = [workloadNamesOf(run.options), failedWorkloadsOf(run)];
+  const isJudged = (name: string): boolean =>
+    run.checks.some(({ workload, caveat, isPartial }) => workload === name && (caveat !== 'not-judged' || isPartial));
   return {
     runId: run.id,
     ...matrixCellOf(run.options, title),
-    ...(workloads.length > 1 && { workloads }),
+    ...(workloads.length > 1 && { workloads: workloads.filter(isJudged) }),
     ...(failedWorkloads.length > 0 && { failedWorkloads }),
     verdict: run.verdict,
     headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? verdictSentences(run).join(' '),

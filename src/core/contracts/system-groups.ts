@@ -148,6 +148,11 @@ export interface Limits<Options> extends Ignores<Options> {
    * and campaigns use only that one unless the user names another. They override Assay's workloads of the same names.
    */
   readonly ownWorkloads?: readonly Workload[];
+  /**
+   * Whether each workload needs a cluster of its own, because the adapter knows only certain keys, or ignores them.
+   * Default: false, so the keys of workloads that share a run get a prefix, as in `register_k1`.
+   */
+  readonly workloadsRunAlone?: boolean;
   /** The number in the name of the first node: 0 for `n0`, `n1`, … Default: 1. */
   firstNode?(options: Options): 0 | 1;
   /**

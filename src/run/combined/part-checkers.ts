@@ -1,9 +1,12 @@
 import { type Checker, type CheckResult, classOf } from '../../core/contracts/checker.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
-import { isOperation, type Operation, type RunEvent } from '../../core/history/events.js';
+import { isOperation, type Operation, type ProcessId, type RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isPromise } from '../../core/kernel/thrown.js';
 import type { KeySpace } from './key-space.js';
+
+/** A workload gets a warning if so many of its last operations had no answer. */
+const MOST_UNANSWERED = 8;
 
 /**
  * The checkers of one workload among several. Each sees the history as if that workload ran alone. It keeps its name, so
@@ -15,26 +18,54 @@ export function checkersOfPart(
   { name, run, keys }: { readonly name: string; readonly run: WorkloadRun; readonly keys: KeySpace },
   owns: (operation: Operation) => boolean,
 ): Checker[] {
-  const onlyOwn = (observe: (event: RunEvent) => void) => (event: RunEvent) => {
-    if (!isOperation(event)) observe(event);
-    else if (owns(event)) observe(keys.inner(event));
+  let unanswered = 0;
+  const onlyOwn = (observe: (event: RunEvent) => void, counts: boolean) => {
+    // A wrong answer may name any key, so a completion belongs to the owner of its invocation.
+    const invoked = new Map<ProcessId, boolean>();
+    return (event: RunEvent) => {
+      if (!isOperation(event)) return observe(event);
+      if (event.kind === 'invoke') invoked.set(event.process, owns(event));
+      const isOwn = invoked.get(event.process) ?? owns(event);
+      if (event.kind !== 'invoke') invoked.delete(event.process);
+      if (!isOwn) return;
+      if (counts && event.kind !== 'invoke') unanswered = event.kind === 'info' ? unanswered + 1 : 0;
+      observe(keys.inner(event));
+    };
   };
-  const labelled = (result: CheckResult): CheckResult => ({ ...result, workload: name });
-  return requireCheckers(name, run.checkers()).map((checker) => ({
+  const labelled = (result: CheckResult, index: number): CheckResult => ({
+    ...withoutVeto(result),
+    ...(index === 0 && unanswered >= MOST_UNANSWERED && stuckWarning(name, unanswered, result)),
+    workload: name,
+  });
+  return requireCheckers(name, run.checkers()).map((checker, index) => ({
     name: checker.name,
     workload: name,
     reads: checker.reads,
     class: classOf(checker),
     interimCheck: checker.interimCheck,
     hasViolation: checker.hasViolation?.bind(checker),
-    observe: onlyOwn(checker.observe.bind(checker)),
-    observeHistory: checker.observeHistory && onlyOwn(checker.observeHistory.bind(checker)),
+    observe: onlyOwn(checker.observe.bind(checker), index === 0),
+    observeHistory: checker.observeHistory && onlyOwn(checker.observeHistory.bind(checker), index === 0),
     afterFault: (event) => checker.afterFault?.(event),
     conclude(budgetMs) {
       const result = checker.conclude(budgetMs);
-      return isPromise(result) ? result.then(labelled) : labelled(result);
+      return isPromise(result) ? result.then((each) => labelled(each, index)) : labelled(result, index);
     },
   }));
+}
+
+/** A workload with too few operations is not checked. The run still counts for the others. */
+function withoutVeto(result: CheckResult): CheckResult {
+  const { reason, ...rest } = result;
+  const isThin = result.verdict === 'unknown' && reason === 'thin-evidence';
+  return isThin ? { ...rest, verdict: 'valid', caveat: 'not-judged' } : result;
+}
+
+/** The checks of liveness judge the cluster as a whole, so the other workloads may hide that this one is not served. */
+function stuckWarning(name: string, unanswered: number, result: CheckResult): Partial<CheckResult> {
+  if (withoutVeto(result).verdict !== 'valid') return {};
+  const stuck = `The last ${unanswered} operations of ${name} had no answer. To judge that, pass --workload ${name}.`;
+  return { caveat: 'warning', summary: `${stuck} ${result.summary}` };
 }
 
 /** @throws AssayError `plugin` if there are none */

@@ -9,7 +9,7 @@ import { Random } from '../../core/kernel/random.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { firstKeyOf, keyPrefixOf } from './key-space.js';
 
-type Sharer = Pick<System, 'name' | 'leaderless' | 'ownWorkloads'>;
+type Sharer = Pick<System, 'name' | 'leaderless' | 'ownWorkloads' | 'workloadsRunAlone'>;
 
 /** The operations of which Assay knows where they have keys. Any other may have some in its value or its answer. */
 const KNOWN_OPERATIONS: ReadonlySet<string> = new Set([
@@ -51,7 +51,8 @@ export function keepsKeys(workload: Workload): boolean {
 }
 
 function whyApart(one: Workload, other: Workload, system: Sharer): string | undefined {
-  if (system.ownWorkloads) return `the nodes of ${system.name} serve one workload at a time`;
+  if (system.ownWorkloads || system.workloadsRunAlone)
+    return `the nodes of ${system.name} serve one workload at a time`;
   const alone = whyAlone(one) ?? whyAlone(other);
   if (alone) return alone;
   if (keyPrefixOf(one.name) === keyPrefixOf(other.name)) return 'their names are too alike to tell their keys apart';

@@ -110,7 +110,7 @@ describe('a certification of a server in the simulator', () => {
     const read = (ending: string) => readFileSync(join(folder, `certificate.${ending}`), 'utf8');
     const rows: SourceRow[] = JSON.parse(read('json')).sources;
     expect(rows.reduce((sum, { episodes }) => sum + episodes, 0)).toBeGreaterThanOrEqual(episodesOf(record));
-    const [untried] = rows.find(({ name }) => name === 'faults-in-states')?.neverTried ?? [];
+    const [untried] = rows.find(({ name }) => name === 'member-changes')?.neverTried ?? [];
     expect(read('html')).toContain(`<li>${untried}`);
     for (const name of ['standard-scenarios', 'missing-evidence'])
       expect(read('txt')).toMatch(RegExp(`${name}: \\d+ episodes`));

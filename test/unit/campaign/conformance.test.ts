@@ -178,6 +178,9 @@ describe("a server's hunt", () => {
     expect(kinds.join('')).toMatch(/^--c+(-+l)+-*$/);
     const sizes = made.filter((run) => casesIn(run).includes(LOT)).map(({ nodes }) => nodes);
     expect(sizes.slice(0, 2)).toEqual([3, 5]);
+    // Until their work is measured, the sources' episodes count at their declared costs.
+    const { 'by-lot': lot, storms } = record.sources?.bySource ?? {};
+    expect((5 * Number(lot?.episodes)) / (2 * Number(storms?.episodes))).toBeCloseTo(8 / 24, 0.7);
     expect(partly(record)).toEqual([]);
   });
 
@@ -293,11 +296,12 @@ describe.each([
 });
 
 describe("the reference's hunt", () => {
-  it('varies no run of cases, and plays no lot', async () => {
+  it('varies no run of cases, plays no lot, and keeps its scenarios of elections', async () => {
     const { record, made } = await hunted(RAFT, { runs: 20 });
     expect(namesWith(record, 'passed')).toEqual(NAMES);
     expect(record.hunt?.leads.flatMap(({ options }) => casesIn(options))).toEqual([]);
     expect(made.flatMap(casesIn)).not.toContain(LOT);
+    expect((await suiteFor({})).replacesScenarios).toBe(false);
   });
 });
 

@@ -33,7 +33,7 @@ describe('a run gives up', () => {
 
   it('after a restart and four elections, within 10 s and a third of the time for recovery', () => {
     const after = (electionMs: number) =>
-      withKnownWaits(RUN, { failures: [stored()], hunt: { ...STATE, timing: { electionMs, restartMs: 1000 } } });
+      withKnownWaits(RUN, { failures: [stored()], hunt: { ...STATE, timing: { electionMs, startMs: 1000 } } });
     expect([100, 3000, 9000].map((ms) => after(ms).giveUpMs?.service)).toEqual([10_000, 13_000, 20_000]);
   });
 

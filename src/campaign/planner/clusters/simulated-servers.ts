@@ -51,8 +51,9 @@ export async function simulatedServerCluster(hunt: HuntContext): Promise<HuntedC
   };
   // A costly server may get only a few runs. Twins need no measured pace, so their first run comes before.
   const first = (await possible.treason()) === 'twins' ? 2 : 1;
-  const awaitsPace = (number: number) =>
-    number > first && !isMeasured && (state.timing === undefined || state.lastRun < first);
+  // The cache has only the timing, so a new hunt measures all the same. A resumed one has the rest in its record.
+  const isNew = state.lastRun < first;
+  const awaitsPace = (number: number) => number > first && !isMeasured && (isNew || state.timing === undefined);
   return {
     measuring: first,
     overlap: overlapForEpisodes(hunt.shards),

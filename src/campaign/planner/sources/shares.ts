@@ -35,6 +35,7 @@ export const SHARES: readonly Shares[] = [
   { name: CRASH_EPISODE_SOURCE, episodes: 2 },
   { name: 'operator-actions',   episodes: 2 },
   { name: 'member-changes',     episodes: 1 },
+  { name: 'many-faults',        episodes: 1 },
   { name: 'bad-disks',          episodes: 1 },
   { name: 'bad-networks',       episodes: 1 },
   { name: 'busy-load',          episodes: 1 },
@@ -51,8 +52,7 @@ export const SHARES: readonly Shares[] = [
   { name: OWN_NEMESES,          episodes: 6 },
   { name: USERS_SCENARIOS,      episodes: 8 },
   { name: CHOSEN_SOURCE,        episodes: 48 },
-  // Storms have taken their place. Random runs still draw the scenarios of the first.
-  { name: 'many-faults' },
+  // Storms have taken its place. Flags may still name it.
   { name: 'faults-in-states' },
 ];
 

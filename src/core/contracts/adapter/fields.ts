@@ -114,6 +114,7 @@ export const FIELD_GROUPS = {
     mostValueBytes: { ...called({ schema: z.number().min(64), is: 'a number of at least 64' }), mayBeOwn: true },
     takesAnyJson: value(FLAG),
     ownWorkloads: value(LIST),
+    workloadsRunAlone: value(FLAG),
     firstNode: called(oneOf(0, 1)),
     stickyClients: value(FLAG),
     usesOnlyRequests: value(FLAG),

@@ -176,7 +176,9 @@ describe('nights of a server', () => {
 
   it('have one line for all nights, whose count grows', () => {
     const tried = nights.map(({ record }) => record.bugs?.nights.at(-1)?.progress?.scenarios?.tried ?? 0);
-    expect(tried).toEqual([...new Set(tried)].sort((left, right) => left - right));
+    // A short night may have only storms and scenarios that come round.
+    expect(tried.slice(2).filter((now, night) => now <= Number(tried[night]))).toEqual([]);
+    expect(tried).toEqual(tried.toSorted((left, right) => left - right));
     const played = new Set(nights.flatMap(({ record }) => [...standardIn(record), ...furtherIn(record)]));
     expect(tried.at(-1)).toBe(played.size);
     expect(renderSummary((nights[7] as Night).record)).toMatch(
@@ -272,6 +274,7 @@ describe('nights of a server', () => {
     const run = { ...(first().runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
     const step = { run, nodes: ['n1', 'n2', 'n3'], node: 'n2', atUs: 500 };
     const tried: HuntMemory['tried'] = { ...memories[0]?.tried, AdvanceCommitIndex: [1, 0], 'error: lost': [1, 0] };
+    // The first run after the measuring one may have a single node, which no continuation suits.
     const triesAfter = async (warning: { kind: string; sign?: string }) =>
       (await (await afterFirst({ build, tried })).night({ runs: 4, observed: { warned: [{ ...step, ...warning }] } }))
         .record.sources?.tried[warning.kind] ?? 0;

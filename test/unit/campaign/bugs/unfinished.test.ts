@@ -1,7 +1,6 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { bugsAfterNight } from '../../../../src/campaign/bugs/after-night.js';
 import { BugShrinkBacklog } from '../../../../src/campaign/bugs/bug-backlog.js';
-import type * as examine from '../../../../src/campaign/bugs/examine.js';
 import { isDueForShrinking, resumedIn } from '../../../../src/campaign/bugs/unfinished.js';
 import { performRequest } from '../../../../src/campaign/runs/perform-request.js';
 import { ShrinkQueue } from '../../../../src/campaign/runs/shrink-queue.js';
@@ -17,22 +16,16 @@ import { MadeUpProject } from './made-up-project.js';
 import { bug, LOST, RUN, schedule, stateWith } from './sample-bugs.js';
 
 /** Shrinking never finishes here. It reaches the stored run `smaller`, or else gains nothing. */
-const shrinking = vi.hoisted(() => ({ smaller: undefined as string | undefined }));
+const shrinking = { smaller: undefined as string | undefined };
 
-vi.mock(
-  '../../../../src/campaign/bugs/examine.js',
-  (): Pick<typeof examine, 'shrinkOccurrence'> => ({
-    shrinkOccurrence: async (_, found) => ({
-      schedule: schedule(2, [], { shows: { ...STALE, needs: [] }, isUnshrunk: true }),
-      options: RUN,
-      runId: shrinking.smaller ?? found.id,
-    }),
+const EXAMINER: ConstructorParameters<typeof BugShrinkBacklog>[4] = {
+  shrinkOccurrence: async (_, found) => ({
+    schedule: schedule(2, [], { shows: { ...STALE, needs: [] }, isUnshrunk: true }),
+    options: RUN,
+    runId: shrinking.smaller ?? found.id,
   }),
-);
-vi.mock('../../../../src/campaign/changed/builds.js', async (original) => ({
-  ...(await original<object>()),
   measureOldBuild: async () => [],
-}));
+};
 
 const STALE = { ...LOST, rule: 'stale-read' };
 const LONG = schedule(1, [], { shows: { ...STALE, needs: ['power'] }, isUnshrunk: true });
@@ -51,11 +44,17 @@ async function nightOf(own: Bug, occurrences: Occurrence[]) {
   const record = campaignWith({ search: { systemOptions: {}, operations: 0, faults: 0 } });
   const budget = new TimeBudget({ budgetMs: 1_000_000, startedMs: 0, nowMs: () => 0 });
   const environment = { ...(await smallEnvironment()), budget, headroom: new AdmissionControl(1), onProgress() {} };
-  const backlog = new BugShrinkBacklog(record, state, [own], {
-    ...environment,
-    perform: (request) => performRequest(request, environment),
-    onStored() {},
-  });
+  const backlog = new BugShrinkBacklog(
+    record,
+    state,
+    [own],
+    {
+      ...environment,
+      perform: (request) => performRequest(request, environment),
+      onStored() {},
+    },
+    EXAMINER,
+  );
   const history = { system: 'raft', systemOptions: {}, nights };
   const after = () => bugsAfterNight({ bugs: [own], history }, state);
   return { backlog, environment, after, queue: new ShrinkQueue(backlog, record, environment) };

@@ -46,8 +46,6 @@ describe('the table of scenarios', () => {
     expect(names).toEqual([...new Set(names)]);
     const played = [STANDARD_EPISODE_SOURCE, 'certifications', 'test-commands', ...SHARES.map(({ name }) => name)];
     expect(BUILT_IN_SCENARIOS.filter(({ source }) => !played.includes(source))).toEqual([]);
-    // That source has no share, so only random runs play its scenarios.
-    expect(BUILT_IN_SCENARIOS.filter(({ source, mixes }) => source === 'many-faults' && !mixes)).toEqual([]);
   });
 
   it.each(COMPOUND_SCENARIOS)('gives three nodes no impossible run for $name', async ({ variants }) => {

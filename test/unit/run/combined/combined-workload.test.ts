@@ -36,6 +36,14 @@ function draw(run: WorkloadRun, length: number, hangs = (_: Operation): boolean 
   });
 }
 
+const VALID = { checker: 'spy', verdict: 'valid', summary: '', anomalies: [], facts: {} } as const;
+
+/** The checkers of a run whose first workload has this one. */
+function checkersOf(given: Partial<Checker>): Checker[] {
+  const spy: Checker = { name: 'spy', reads: 'history', observe() {}, conclude: () => VALID, ...given };
+  return start(combinedWorkload([own('a', { checkers: () => [spy] }), builtIn('register')])).checkers();
+}
+
 const countOf = (all: readonly Operation[], prefix: string): number =>
   all.filter(({ key }) => key?.startsWith(prefix)).length;
 
@@ -73,6 +81,11 @@ describe('the name and the options of several workloads', () => {
 });
 
 describe('workloads that share a cluster', () => {
+  it('are none if the adapter says so', () => {
+    const [first, other] = [builtIn('register'), builtIn('append')];
+    expect(sharingWith(first, [other], { ...raft, workloadsRunAlone: true })).toEqual([first]);
+  });
+
   it('include all built-in ones', () => {
     const all = [...catalogue.workloads.values()];
     expect(sharingWith(builtIn('register'), all, raft)).toHaveLength(all.length);
@@ -140,6 +153,29 @@ describe('each of several workloads', () => {
     checker?.observe({ kind: 'phase', timeUs: 2, phase: 'final' });
     expect(seen).toMatchObject([{ value: [['r', 'x', 1]] }, { phase: 'final' }]);
     expect(await checker?.conclude(0)).toEqual({ ...result, workload: 'a' });
+  });
+
+  it('is told of a wrong answer that names no key of its own', () => {
+    const seen: string[] = [];
+    const [checker] = checkersOf({ observe: ({ kind }) => void seen.push(kind) });
+    checker?.observe({ kind: 'invoke', timeUs: 1, process: 0, f: 'txn', value: [['r', 'a_x', null]] });
+    checker?.observe({ kind: 'ok', timeUs: 2, process: 0, f: 'txn', value: [] });
+    expect(seen).toEqual(['invoke', 'ok']);
+  });
+
+  it('is not checked if it had too few operations, which leaves the run its verdict', async () => {
+    const [checker] = checkersOf({ conclude: () => ({ ...VALID, verdict: 'unknown', reason: 'thin-evidence' }) });
+    expect(await checker?.conclude(0)).toEqual({ ...VALID, caveat: 'not-judged', workload: 'a' });
+  });
+
+  it.each([
+    ['info', 'warning'],
+    ['ok', undefined],
+  ] as const)('whose last answer of many unknown ones is %s has the caveat %s', async (last, caveat) => {
+    const [checker] = checkersOf({});
+    for (const kind of [...Array<'info'>(8).fill('info'), last])
+      checker?.observe({ kind, timeUs: 1, process: 0, f: 'write', key: 'a_x' });
+    expect((await checker?.conclude(0))?.caveat).toBe(caveat);
   });
 
   it('learns of the object that it has drawn, and wraps only its own operations', async () => {

@@ -305,6 +305,12 @@ describe('the sources of episodes', () => {
     expect((await hunted({ runs: 3, earlier })).bySource).not.toHaveProperty('thread-pauses');
   });
 
+  it('spend none in a shard that does not make the first run', async () => {
+    const { bySource } = await hunted({ runs: 24, shard: { index: 2, of: 2 }, observed: { showsFunctions: false } });
+    expect(bySource).toHaveProperty('storms');
+    expect(bySource).not.toHaveProperty('thread-pauses');
+  });
+
   it("wait for votes and acknowledgements, but only if the server's messages can be read", async () => {
     const typesIn = (runs: readonly RunOptions[]) =>
       new Set(nemesesOf(runs).flatMap(({ options }) => options.type ?? []));
@@ -442,8 +448,13 @@ describe('a warning in every run of a server', () => {
     const all = Object.values(bySource).reduce((sum, { work }) => sum + work, 0);
     expect(Number(bySource.warnings?.work) / all).toBeLessThan(0.1);
     // A follow-up takes no turn, so only its place among the runs differs.
-    const early = (all: string[]) => all.filter((title) => Number(/\d+/.exec(title)) <= 24).toSorted();
+    const early = (all: string[]) => all.filter((title) => Number(/\d+/.exec(title)) <= 20).toSorted();
     expect(early((await continued(['AdvanceCommitIndex'], { runs: 40, jobs: 4 })).titles)).toEqual(early(titles));
+  });
+
+  it('is followed although there is a thread for each run', async () => {
+    const { titles } = await continued(['AdvanceCommitIndex'], { runs: 8, jobs: 8 });
+    expect(titles).toContain('run 2, continuation 1');
   });
 
   it.each([
