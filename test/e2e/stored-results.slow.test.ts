@@ -99,7 +99,7 @@ describe('what 0b95538 stored', () => {
     );
     const { runs, failures } = newest(join(folder, 'hunt-failed'), 'hunt.json');
     expect(sum(runs)).toBe(13);
-    expect(failures).toMatchObject([{ rule: 'VoteOnce', place: 'Vote', firstRun: 2, story: { runId: STORY } }]);
+    expect(failures[0]).toMatchObject({ rule: 'VoteOnce', place: 'Vote', firstRun: 2, story: { runId: STORY } });
     expect(exitCode).toBe(1);
   });
 

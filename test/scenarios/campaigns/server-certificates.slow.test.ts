@@ -17,6 +17,7 @@ import { campaignJunit } from '../../../src/results/report/junit.js';
 import { type CampaignRecord, LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { RunFolder } from '../../../src/results/store/results.js';
 import { countEpisodes, episodeOf, type RunRecord } from '../../../src/results/store/run-record.js';
+import { testedWorkloadsOf } from '../../../src/results/verdict/grid-entries.js';
 import type { SourceRow } from '../../../src/results/words/describe-sources.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
@@ -54,7 +55,8 @@ async function imagining({ width = 1, decide = () => 'valid', starves, idles, ch
   const requests: RunRequest[] = [];
   const imaginary = imaginaryPool(width, (_, request) => decide(request));
   const perform: typeof imaginary.perform = async (request, given): Promise<RunSummary> => {
-    requests.push(request);
+    // A preview of the first run counts as no run.
+    if (request.keeps !== 'never') requests.push(request);
     const { nemeses } = await planRun(request.options, more.catalogue ?? catalogue);
     const kinds = nemeses.flatMap((each) => (each.spec.name === idles ? [] : each.kinds));
     const faults = kinds.map((kind) => [kind, { injected: 1, confirmed: 1, ok: kind === starves ? 0 : 50 }]);
@@ -126,9 +128,7 @@ describe('a certification of a server in the simulator', () => {
     const runs = record.runs.filter(({ title }) => breadth.includes(title));
     expect([...kindsIn(runs)]).toEqual(expect.arrayContaining(record.plan?.faults[0]?.kinds ?? ['some']));
     expect(record.plan?.needs?.workloads.length).toBeGreaterThan(3);
-    expect(new Set(runs.map(({ workload }) => workload.replace(/:.*/, '')))).toEqual(
-      new Set(record.plan?.needs?.workloads),
-    );
+    expect(new Set(runs.flatMap(testedWorkloadsOf))).toEqual(new Set(record.plan?.needs?.workloads));
     expect(record.classics?.completed?.run).toBe(2);
   });
 

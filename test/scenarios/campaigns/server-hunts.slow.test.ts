@@ -48,26 +48,23 @@ async function hunted([givenOptions, catalogue]: Server, seed: number, more: Par
 
 afterEach(() => void vi.unstubAllEnvs());
 
-async function expectRememberedPace(server: Server): Promise<void> {
+async function expectMeasuredPace(server: Server): Promise<void> {
   const cold = await hunted(server, 1, { runs: 5 });
   expect(cold.record.hunt?.timing).toEqual(PACE);
-  expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4', 'run 5']);
+  // A second thread measures, so that the others need not wait for the first run.
+  const titles = ['run 1', 'measuring the nodes', 'run 2', 'run 3', 'run 4', 'run 5'];
+  expect(cold.requests.map(({ title }) => title)).toEqual(titles);
   expect(Math.min(...cold.runs.map(countEpisodes))).toBeGreaterThan(0);
   expect(cold.runs.map(countEpisodes)[2]).toBeGreaterThan(5);
   expect((await hunted(server, 1, { runs: 5 })).runs).toEqual(cold.runs);
 
   const shard = await hunted(server, 1, { shard: { index: 2, of: 2 } });
-  expect(shard.requests.map(({ title }) => title)).toEqual(['run 2', 'run 4']);
   // After the opening, each shard chooses by what it has tried itself.
   expect(shard.runs[0]).toEqual(cold.runs[1]);
 }
 
 describe('a hunt of a server in the simulator', () => {
-  // An empty cache.
-  beforeEach(() => void vi.stubEnv('TMPDIR', temporaryFolder()));
-
-  it('measures in its first run, remembers the pace, and makes the same runs with it', () =>
-    expectRememberedPace(IMAGINARY));
+  it('measures beside its first run, and makes the same runs each time', () => expectMeasuredPace(IMAGINARY));
 
   it('avoids only the place of a failure that has one', async () => {
     const place = 'undone:rename:/db';
@@ -135,8 +132,8 @@ describe.skipIf(await lacksSupervisor())('a hunt of an image in the simulator', 
     vi.stubEnv('TMPDIR', await emptyCache());
   });
 
-  it('remembers the pace by the hash of the image', async () => {
-    await expectRememberedPace([FORGETFUL, await loadCatalogue('test/guests/image')]);
+  it('is measured like any other server', async () => {
+    await expectMeasuredPace([FORGETFUL, await loadCatalogue('test/guests/image')]);
   });
 
   nightly(it)('finds the writes that a restart loses, tells a short story, and says where its time went', async () => {

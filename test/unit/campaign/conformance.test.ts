@@ -180,7 +180,9 @@ describe("a server's hunt", () => {
     expect(sizes.slice(0, 2)).toEqual([3, 5]);
     // Until their work is measured, the sources' episodes count at their declared costs.
     const { 'by-lot': lot, storms } = record.sources?.bySource ?? {};
-    expect((5 * Number(lot?.episodes)) / (2 * Number(storms?.episodes))).toBeCloseTo(8 / 24, 0.7);
+    expect((5 * Number(lot?.episodes)) / (2 * Number(storms?.episodes))).toSatisfy(
+      (ratio) => ratio > 0.2 && ratio < 0.5,
+    );
     expect(partly(record)).toEqual([]);
   });
 

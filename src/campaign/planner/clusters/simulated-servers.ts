@@ -1,7 +1,5 @@
 import { countEpisodes } from '../../../results/store/run-record.js';
-import { CUT_OFF_CHECK } from '../../../results/verdict/cut-off-checks.js';
 import { findPlugin } from '../../../run/catalogue/catalogue.js';
-import { CalibrationCache } from '../../calibration/cache.js';
 import { firstRun } from '../../drawing/first-run.js';
 import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
 import { startCostOf } from '../memory/tally.js';
@@ -20,7 +18,7 @@ const ONLY_MEASURING = {
   endsEarly: true,
 } as const;
 
-/** The first episodes of the first run measure, and the pace is remembered. A run ends by itself when the budget does. */
+/** The first episodes of the first run measure. A run ends by itself when the budget does. */
 export async function simulatedServerCluster(hunt: HuntContext): Promise<HuntedCluster> {
   const { state, drawer, environment } = hunt;
   const { system, backend, catalogue } = drawer.target;
@@ -33,27 +31,19 @@ export async function simulatedServerCluster(hunt: HuntContext): Promise<HuntedC
     onProgress: (text) =>
       environment.onProgress?.({ ...STARTING, text }, { number: 0, of: 0, title: 'loading the program' }),
   });
-  const memory = new CalibrationCache(measuring, programHash, environment.catalogue);
   if (recordProgramHash(hunt, programHash)) state.timing = undefined;
-  scaleRunsToTiming(hunt, state.timing ?? memory.read());
+  scaleRunsToTiming(hunt, state.timing);
 
   const wentFarEnough = ({ options }: RunSummary) => countEpisodes(options) >= countEpisodes(measuring);
-  let isMeasured = false;
-  const learnPace = (run: RunSummary): void => {
-    const { calibration = {}, checks, stoppedBy, showsFunctions = true, yields } = run;
-    if (!stoppedBy && !checks.some(({ checker }) => checker === CUT_OFF_CHECK) && wentFarEnough(run))
-      memory.write(calibration);
+  const learnPace = ({ calibration = {}, showsFunctions = true, yields }: RunSummary): void => {
     // Later runs may have been planned by then, and must not depend on when the first run ended.
-    if (isMeasured) return;
-    isMeasured = true;
+    if (state.timing) return;
     scaleRunsToTiming(hunt, calibration);
     Object.assign(drawer.target, { showsFunctions, startCost: startCostOf(yields) });
   };
   // A costly server may get only a few runs. Twins need no measured pace, so their first run comes before.
   const first = (await possible.treason()) === 'twins' ? 2 : 1;
-  // The cache has only the timing, so a new hunt measures all the same. A resumed one has the rest in its record.
-  const isNew = state.lastRun < first;
-  const awaitsPace = (number: number) => number > first && !isMeasured && (isNew || state.timing === undefined);
+  const awaitsPace = (number: number) => number > first && state.timing === undefined;
   return {
     measuring: first,
     overlap: overlapForEpisodes(hunt.shards),
@@ -65,7 +55,7 @@ export async function simulatedServerCluster(hunt: HuntContext): Promise<HuntedC
     }),
     awaitsPace,
     async measure(peek) {
-      if (!awaitsPace(Infinity)) return true;
+      if (state.timing) return true;
       // The first run is in progress, or is another shard's. Its first episodes alone give the same figures.
       const run = await peek({ ...ONLY_MEASURING, traces: state.traces, options: measuring });
       if (!isInterrupted(run)) learnPace(run);

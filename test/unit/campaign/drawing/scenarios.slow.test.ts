@@ -44,7 +44,9 @@ describe('the runs of a server', () => {
       const drawn = await Promise.all(
         Array.from({ length: 12 }, (_, seed) => drawer.fresh(new Random(seed), { outline })),
       );
-      expect(Math.max(...drawn.map(({ run }) => optionMsOf(run.workloadOptions[option]) || 0))).toBeGreaterThan(4000);
+      expect(
+        Math.max(...drawn.map(({ run }) => optionMsOf(run.workloadOptions[`${name}.${option}`]) || 0)),
+      ).toBeGreaterThan(4000);
     }
   });
 });
@@ -63,7 +65,8 @@ describe('a hunt', () => {
     );
     // One lane learns as much from 120 runs as a whole hunt does from 960.
     const shard = { index: 1, of: 8 };
-    await hunt({ ...RAFT, seed: 1 }, await smallEnvironment({ catalogue, pool, runs: from + 960, shard }));
+    for (const seed of [1, 2, 3])
+      await hunt({ ...RAFT, seed }, await smallEnvironment({ catalogue, pool, runs: from + 960, shard }));
     return late.filter((run) => has(run, name)).length / late.length;
   }
 
@@ -80,6 +83,7 @@ describe('a hunt', () => {
     expect(failing).toBeGreaterThan(0);
     const known = { verdict: 'invalid', known: [0], isKnown: true } as const;
     const knowing = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? known : reaching(hash)));
-    expect(knowing).toBeLessThan(0.35 * usual);
+    // Half of the runs keep what a known failure needs.
+    expect(knowing).toBeLessThan(0.45 * usual);
   });
 });

@@ -63,7 +63,7 @@ describe('the runs of a hunt', () => {
     const { record } = await hunted({}, { pool, budgetMs: 30_000, runs: 50, nowMs: () => nowMs });
     expect(record).toMatchObject({
       verdict: 'unknown',
-      evidence: { wayOut: expect.stringMatching(/--budget \dm should be enough/) },
+      evidence: { wayOut: expect.stringMatching(/a verdict needs about --budget \dm/) },
     });
     expect((await hunted({}, { pool, runs: 1 })).record.verdict).toBe('valid');
   });
