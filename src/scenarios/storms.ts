@@ -32,6 +32,8 @@ const A_WHILE = { lastsMs: [350, 1400], pausesMs: NOW_AND_THEN } as const;
 
 /** Switches each layer of faults on or off by lot. All of them run at once (Groce et al., "Swarm Testing", ISSTA 2012). */
 export function drawStorm({ random, has }: ScenarioContext): Steps[] {
+  // Without a disk, most layers are impossible.
+  if (has('no-disk')) return [];
   const crash = () => random.pick([kill, kill, power]);
   // biome-ignore format: a table
   const layers: readonly (readonly [chance: number, step: ScenarioStep])[] = [

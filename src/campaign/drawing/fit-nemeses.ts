@@ -36,6 +36,13 @@ export function withoutUnreachableCues(run: RunOptions, catalogue: Catalogue): R
   return { ...run, nemeses: run.nemeses.filter(({ options }) => options.cue !== 'hold') };
 }
 
+/** Drops the steps that wait for the nemesis `stall`, if there is none. */
+export function withoutOrphans<Step extends { name: string; options: { cue?: unknown } }>(
+  steps: readonly Step[],
+): Step[] {
+  return steps.filter(({ options }) => options.cue !== 'stall' || steps.some(({ name }) => name === 'stall'));
+}
+
 /**
  * Adds a fallback fault, so that the run yields evidence. Many faults block all clients or leave the leader untouched.
  * If all of the run's faults did, the fallback cuts off one node at the end, until the others have served. That also

@@ -10,7 +10,7 @@ import { isAuditNemesis } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { allowsAnyOptions, chosenEntryFor, withChosenOnly } from './chosen-nemeses.js';
 import { roundClientsToNodes } from './even-clients.js';
-import { fitNemesesToNodes, withFallbackFault, withoutUnreachableCues } from './fit-nemeses.js';
+import { fitNemesesToNodes, withFallbackFault, withoutOrphans, withoutUnreachableCues } from './fit-nemeses.js';
 import { type DrawnRun, withRunOptions } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
 import type { TargetSystem } from './target.js';
@@ -95,6 +95,12 @@ export class RunFeasibility {
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;
     }
     return undefined;
+  }
+
+  /** Those of the steps that are possible. */
+  async among(steps: Steps): Promise<Steps> {
+    const answers = await Promise.all(steps.map(({ name, options }) => this.allows(name, options)));
+    return withoutOrphans(steps.filter((_, index) => answers[index]));
   }
 
   /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */

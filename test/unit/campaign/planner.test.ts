@@ -6,7 +6,9 @@ import type { SearchOptions } from '../../../src/campaign/loop/search.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { BUILT_IN_SCENARIOS } from '../../../src/scenarios/index.js';
 import { casesIn, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
+import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('.');
@@ -46,6 +48,14 @@ describe('the planner', () => {
     expect(await numbersWith({ drawnIn: ['servers'] })).toEqual([8, 20]);
     expect(await numbersWith({ needs: ['no-leader'] })).toEqual([]);
     expect(await numbersWith({ weight: 0 }, ['other-scenarios'])).toEqual([]);
+  });
+
+  it('gives varied storms to a simulated program with a disk', async () => {
+    const guest = { system: 'maelstrom', backend: 'sim', systemOptions: { bin: DURABLE_RAFT, durable: true }, seed: 1 };
+    const table = BUILT_IN_SCENARIOS.filter(({ source }) => source === 'storms');
+    const { made } = await hunted({ ...guest, without: ['other-scenarios'] }, catalogue, 40, [usual, ...table]);
+    const faults = made.map(({ nemeses }) => nemeses.map(({ name }) => name)).filter(({ length }) => length > 2);
+    expect(new Set(faults.map(String)).size).toBeGreaterThan(3);
   });
 
   it('keeps the scenarios that a cluster draws if the other scenarios are left out', () => {

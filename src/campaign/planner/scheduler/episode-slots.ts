@@ -9,6 +9,7 @@ import {
   nemesesOfEpisodes,
   withEpisodes,
 } from '../../drawing/draw-episodes.js';
+import { withoutOrphans } from '../../drawing/fit-nemeses.js';
 import { type RunOutline, runPreferencesOf } from '../../drawing/fresh-run.js';
 import { tableOf } from '../../drawing/scenario-table.js';
 import { nameOfSize, type Tally } from '../memory/tally.js';
@@ -64,14 +65,14 @@ export class EpisodeSlots {
     const slot = await this.next();
     // The source's other scenarios may need another cluster, and this one must not use up their time.
     if (parts.length === 0 && episodes.some((each) => each.name === name)) return false;
-    const own = isDivisible ? await this.possibleAmong(steps) : steps;
+    const own = isDivisible ? await slot.possible.among(steps) : steps;
     if (!(await slot.possible.firstOf([own]))) return false;
     const drawer = this.begun ?? (await this.beginWith(own));
     const suited = isDivisible ? withoutOrphans(own.filter((step) => drawer.suits([step]))) : own;
     if (!drawer.suits(suited)) return false;
     const faults = await this.allowed(drawer, suited, episodes.length);
     if (faults.length === 0 || (!isDivisible && faults.length < suited.length)) return false;
-    const riders = await this.possibleAmong(ridersFor({ source, steps }, slot.has, random));
+    const riders = await slot.possible.among(ridersFor({ source, steps }, slot.has, random));
     const riding = await this.allowed(
       drawer,
       riders.filter((step) => drawer.suits([step])),
@@ -92,12 +93,6 @@ export class EpisodeSlots {
     if (!this.begun) return undefined;
     const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.search.drawer.possible());
     return episodes.length > 0 ? { options: run, origins: episodes } : undefined;
-  }
-
-  private async possibleAmong(steps: Steps): Promise<Steps> {
-    const possible = await this.search.drawer.possible();
-    const answers = await Promise.all(steps.map(({ name, options }) => possible.allows(name, options)));
-    return withoutOrphans(steps.filter((_, index) => answers[index]));
   }
 
   /** Draws the steps' faults after those given, and keeps the ones that the system tolerates and the hunt does not avoid. */
@@ -131,9 +126,4 @@ function leastUsed<Choice>(choices: readonly Choice[], runsOf: (choice: Choice) 
   const used = (choice: Choice): number => runsOf(choice) / choices.filter((each) => each === choice).length;
   const inTurn = [...choices.slice(offset % choices.length), ...choices];
   return inTurn.sort((left, right) => used(left) - used(right))[0] as Choice;
-}
-
-/** Without the faults that wait for a thread pause, if there is none. */
-function withoutOrphans<Step extends { name: string; options: { cue?: unknown } }>(steps: readonly Step[]): Step[] {
-  return steps.filter(({ options }) => options.cue !== 'stall' || steps.some(({ name }) => name === 'stall'));
 }

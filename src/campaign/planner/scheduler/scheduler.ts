@@ -1,7 +1,15 @@
 import { Random } from '../../../core/kernel/random.js';
 import { Tally } from '../memory/tally.js';
 import type { Search } from '../search.js';
-import { type Offer, type Plan, planOf, type SharedSource, type Slot, type Turn } from '../source.js';
+import {
+  type Offer,
+  type OfferedSteps,
+  type Plan,
+  planOf,
+  type SharedSource,
+  type Slot,
+  type Turn,
+} from '../source.js';
 import type { Sources } from '../sources/index.js';
 import { EpisodeSlots } from './episode-slots.js';
 import { furthestBehindFirst, leastTriedFirst } from './order.js';
@@ -112,10 +120,14 @@ export class Scheduler {
     return plan && (await avoidance.allows(turn, plan.options)) ? plan : undefined;
   }
 
+  private async runWith({ steps, isDivisible }: OfferedSteps, { seed }: Turn): Promise<Plan> {
+    const { drawer } = this.search;
+    return { options: await drawer.drawWith(isDivisible ? await (await drawer.possible()).among(steps) : steps, seed) };
+  }
+
   private async wholeRunOf(offer: Offer, turn: Turn): Promise<Plan | undefined> {
     const { source } = offer;
-    const plan =
-      'plan' in offer ? await offer.plan(turn) : { options: await this.search.drawer.drawWith(offer.steps, turn.seed) };
+    const plan = await ('plan' in offer ? offer.plan(turn) : this.runWith(offer, turn));
     return plan && source ? { ...planOf({ ...offer, source }, plan.options), ...plan } : plan;
   }
 }

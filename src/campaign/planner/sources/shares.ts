@@ -25,7 +25,7 @@ export interface Shares extends Pick<SharedSource, 'name' | 'cost' | 'isOrdered'
 /** The sources that `--without` can name. The manual describes each. */
 // biome-ignore format: a table
 export const SHARES: readonly Shares[] = [
-  { name: STORMS,               episodes: 24, cost: 2, of: storms },
+  { name: STORMS,               episodes: 24, runs: 4, cost: 2, of: storms },
   { name: 'compound-faults',    episodes: 24, isOrdered: true },
   { name: LOT_SOURCE,           episodes: 8,  runs: 4, cost: 5, of: stepsByLot },
   { name: 'other-workloads',    episodes: 6,  isOrdered: true },
