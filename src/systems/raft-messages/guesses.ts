@@ -30,6 +30,8 @@ export class Guesses {
   private readonly all = newPart();
   private readonly snapshots = new Set<string>();
   private readonly leaders = new Set<string>();
+  /** Whether the plain reading has found pre-votes. A guessed flag would turn those into votes. */
+  private hasPreVotes = false;
 
   constructor(private readonly plain: Reading) {}
 
@@ -39,8 +41,10 @@ export class Guesses {
     const isSnapshot =
       type === 'InstallSnapshot' || (type === 'Other' && /snap/i.test(String(written.envelope?.body.type)));
     if (isSnapshot) this.snapshots.add(`${written.link.from} ${written.link.to}`);
+    const isPreVote = 'preVote' in message && message.preVote === true;
+    this.hasPreVotes ||= isPreVote;
     // A decoder that names groups knows them. A declared pre-vote says nothing about terms.
-    if (written.group !== undefined || ('preVote' in message && message.preVote)) return;
+    if (written.group !== undefined || isPreVote) return;
     if (!isRequest && type !== 'RequestVoteResponse' && type !== 'AppendEntriesResponse') return;
     if (isRequest) this.discover(written, type);
     for (const group of this.groups) group.observe(written, fields, message);
@@ -54,6 +58,7 @@ export class Guesses {
       );
     for (const flag of fields ? this.flags : []) {
       const value = type.startsWith('RequestVote') ? flag.path.read(fields as Fields) : undefined;
+      flag.candidate.isAddress ||= type === 'RequestVote' && value === written.link.to;
       if (type === 'RequestVote') flag.candidate.requested(written.link.from, term, textOf(value), [written, fields]);
       else if (isNewLeader) flag.candidate.led(written.link.from, term, testsBeside(flag.candidate.field));
       else flag.isInAnswers ||= value !== undefined && flag.path.names[0] !== 'type';
@@ -82,7 +87,7 @@ export class Guesses {
       const preVote = [flag.name];
       const line = { RequestVote: { preVote }, ...(isInAnswers && { RequestVoteResponse: { preVote } }) };
       const cause = `the field \`${field}\` may mark a pre-vote`;
-      return { properties: ['VoteOnce'], cause, line, reading: line, isLikely: flag.isLikely };
+      return { properties: ['VoteOnce'], cause, line, reading: line, isLikely: flag.isLikely && !this.hasPreVotes };
     });
     const all = [...this.plain.groups.values()].map(({ translator }) => translator.indexes);
     const commits = all

@@ -7,6 +7,8 @@ const [MOST_CAMPAIGNS, MOST_REQUESTS] = [100, 200];
 
 /** Finds out whether a value of a field in vote requests marks a pre-vote. No node wins an election with pre-votes alone. */
 export class PreVoteCandidate<Request> {
+  /** Whether the field has named a request's receiver. Its value then changes within each campaign, as a flag's does. */
+  isAddress = false;
   /** By value: how often a node has led right after it, whether one has led with no other, and whether another has followed it. */
   private readonly values = new Map<string, { wins: number; hasWonAlone: boolean; isFollowed: boolean }>();
   /** By "NODE TERM": its last requests with their values, the latest last. */
@@ -22,7 +24,7 @@ export class PreVoteCandidate<Request> {
   }
 
   get isRefuted(): boolean {
-    return this.values.size > MOST_VALUES;
+    return this.isAddress || this.values.size > MOST_VALUES;
   }
 
   /** The mapping's name for the flag, and whether the traffic shows that campaigns begin with it. */

@@ -148,6 +148,27 @@ describe('two votes in a term', () => {
   ])("with %j in the winner's request and %j in the other are %s", (first, second, outcome) => {
     expect(outcomeWith(first, second)).toBe(outcome);
   });
+
+  it('are a violation although a field names the receiver, and so changes within a campaign', () => {
+    const servers = new Servers()
+      .vote('n0', 'n1', 1, [0, 0], { receiver: 'n1' })
+      .vote('n0', 'n2', 1, [0, 0], { receiver: 'n2' })
+      .append('n0', 'n1', 1, [0, 0], []);
+    expect(servers.vote('n2', 'n1', 1, [0, 0], { receiver: 'n1' }).outcome).toMatch(/^invalid .*VoteOnce/);
+  });
+
+  it('are not made of declared pre-votes, for the sake of another field that may mark some', () => {
+    const servers = new Servers()
+      .vote('n0', 'n1', 1, [0, 0], { slot: 1 })
+      .vote('n0', 'n2', 1, [0, 0], { slot: 2 })
+      .append('n0', 'n1', 1, [0, 0], ['a'])
+      .vote('n1', 'n2', 2, [1, 1], { slot: 2, preVote: true })
+      .vote('n0', 'n2', 2, [1, 1], { slot: 2, preVote: true });
+    // The one real violation makes the check try its guesses.
+    const { outcome } = servers.append('n0', 'n1', 1, [1, 1], ['b'], 2, false);
+    expect(outcome).toMatch(/^invalid CommitQuorum/);
+    expect(outcome).not.toContain('VoteOnce');
+  });
 });
 
 describe('the commit of a refused entry', () => {
