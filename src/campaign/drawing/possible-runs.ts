@@ -112,7 +112,10 @@ export class RunFeasibility {
       const run = tolerable && withoutUnreachableCues(tolerable, catalogue);
       if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
       if (attempt === MAX_DRAWINGS) {
-        const calm = await this.tolerable({ ...drawn.run, seed, nemeses: [] }, without);
+        const bare = { ...drawn.run, seed, nemeses: [] };
+        // A short scenario may end before a timeout that the user gave can expire.
+        const longest = { ...bare, timeLimitMs: Math.round(this.target.scale.runMs.to) };
+        const calm = (await this.tolerable(bare, without)) ?? (await this.tolerable(longest, without));
         if (calm) return { run: calm };
         // Let `planRun` throw the reason why even a run with the defaults is impossible.
         await planRun({ ...drawn.run, seed }, catalogue);

@@ -155,6 +155,13 @@ it('a run whose nodes cannot be held has no fault that waits for a hold', async 
   expect(run.nemeses.map(({ name }) => name)).toEqual(['partition']);
 });
 
+it("draws that all end before the user's timeout can expire give a longer run, and no error", async () => {
+  const drawer = new RunDrawer({ system: 'pbft', systemOptions: { viewChangeTimeoutMs: '1000ms' } }, catalogue);
+  const short = { ...drawer.target.plain(1), timeLimitMs: 600 };
+  const { run } = await (await drawer.possible()).first(1, () => ({ run: short }));
+  expect(run.timeLimitMs).toBeGreaterThan(1000);
+});
+
 it('a kill at a function is no hold to wait for', async () => {
   const { target } = await new RunDrawer(RAFT, catalogue).possible();
   const leftBeside = (name: string) => {
