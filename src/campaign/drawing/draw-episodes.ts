@@ -42,8 +42,8 @@ const LONGEST = { fault: 1.7, pause: 0.4 } as const;
 const WHOLE_TIMES = { faultMs: Infinity, pauseMs: Infinity, rounds: 30 } as const;
 
 /**
- * The load between faults: operations in the time of an election, at least where a node should come to need a snapshot,
- * what each further workload adds to the operations and the clients, bounds on their rate, and the clients.
+ * The load between faults. Clients invoke `perElection` operations in the time of an election, and at least `outrunningLog`
+ * if a node should come to need a snapshot. Each further workload adds `perWorkload` operations, and as many clients.
  */
 const SPARSE = {
   perElection: 2.5,

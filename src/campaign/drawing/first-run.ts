@@ -24,7 +24,7 @@ import { steadyFaultsFor } from './steady-runs.js';
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first
 // episodes measure the pace. They do not depend on the hunt's seed, so every hunt of a program measures the same.
 
-/** The names of the standard scenarios that it plays. */
+/** The names of the standard scenarios that the first run plays. */
 export const IN_FIRST_RUN = [CUT_OFF_LEADER, POWER_LOSS_OF_ALL, KILL_OF_ALL, PAUSED_LEADER].map(({ name }) => name);
 
 /** The options of the first run, beside the system's defaults. They suit a slow server, and cost a fast one little. */

@@ -70,10 +70,10 @@ export class Planner {
   async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {
     const { state, options, overlap } = this.search;
     const { ends = [0] } = state;
+    // A resumed hunt may begin with a follow-up, and the suite must know its turns by then.
+    await this.scheduler.prefix();
     for (let number = state.lastRun + 1; ; number++) {
       if (this.needsRoomForFollowUps(number)) yield 'wait';
-      // A resumed hunt may begin with a follow-up, and the suite must know its turns by then.
-      await this.scheduler.prefix();
       if (!this.cluster.awaitsPace?.(number)) yield* this.followUps(number);
       const unit = yield* this.turn({ number, seed: hash32(`run ${number}`, options.seed) }, peek);
       if (!unit) return;
@@ -93,7 +93,7 @@ export class Planner {
     const { environment, state, episodes } = this.search;
     if (!this.mayGoOn()) return undefined;
     if (cluster.awaitsPace?.(turn.number)) {
-      // A free thread measures sooner than the first run ends, unless that run is the last.
+      // Measuring beside the first run saves time, unless `--runs` allows no run after it.
       if (turn.number > (environment.runs ?? Infinity)) yield 'wait';
       if (!environment.budget.hasTime() || !this.mayGoOn() || !(await cluster.measure?.(peek))) return undefined;
     }

@@ -136,13 +136,14 @@ export const huntStateSchema = z.object({
   reached: z.array(z.string()),
   /**
    * Runs that were the first in their lane to reach some coverage points, with those points. New runs are variations of
-   * them, and their families of faults gain weight.
+   * them.
    */
   leads: z.array(
     z.object({
       run: natural,
       options: runOptionsSchema,
       reached: z.array(z.string()).optional(),
+      /** Only in hunts of older releases. */
       families: z.array(z.string()).optional(),
       cameTrue: z.array(cameTrueSchema).optional(),
       /** The episodes that reached new coverage, and how much. */

@@ -62,9 +62,9 @@ export class EpisodeSlots {
   /** Returns false if the run cannot have the offer. */
   async add({ source, name, parts = [], steps, isDivisible }: OfferedSteps & Origin): Promise<boolean> {
     const { random, episodes, outline } = this;
-    const slot = await this.next();
     // The source's other scenarios may need another cluster, and this one must not use up their time.
     if (parts.length === 0 && episodes.some((each) => each.name === name)) return false;
+    const slot = await this.next();
     const own = isDivisible ? await slot.possible.among(steps) : steps;
     if (!(await slot.possible.firstOf([own]))) return false;
     const drawer = this.begun ?? (await this.beginWith(own));
@@ -95,7 +95,12 @@ export class EpisodeSlots {
     return episodes.length > 0 ? { options: run, origins: episodes } : undefined;
   }
 
-  /** Draws the steps' faults after those given, and keeps the ones that the system tolerates and the hunt does not avoid. */
+  /**
+   * Draws the steps' faults, and keeps the ones that the system tolerates and the hunt does not avoid.
+   *
+   * @param index selects the random numbers. An episode's added faults have a negative one, so that they get their own.
+   * @param before faults of the same episode, which the result begins with
+   */
   private async allowed(
     drawer: EpisodeDrawer,
     steps: Steps,

@@ -22,7 +22,7 @@ import { Survey } from './survey.js';
 export class Scheduler {
   private readonly survey: Survey;
   private listed: Promise<Offer[]> | undefined;
-  /** How many turns have gone to the prefix or the shares. */
+  /** Only in real time: how many turns have gone to the prefix or the shares. */
   private planned = 0;
   /** Where a run is one slot: the sources in the order in which they are due, which repeats. */
   private readonly cycle: SharedSource[] = [];

@@ -13,7 +13,10 @@ import { StandardScenarios } from './standard-scenarios.js';
 import { testCommandRuns } from './test-commands.js';
 import { leadRecorder } from './variations.js';
 
-/** The shares of the sources that no flag switches off. That of the random runs makes the sum odd, so that all lanes get all sources. */
+/**
+ * The shares of the sources that no flag switches off. Without episodes, the sum of all shares must be odd. Otherwise some
+ * of the eight lanes would never get some sources.
+ */
 const SHARES = { standard: { episodes: 14, runs: 4 }, random: 15 } as const;
 
 export interface Sources {
