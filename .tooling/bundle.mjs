@@ -8,6 +8,8 @@ import { register } from 'tsx/esm/api';
 import { compileModules } from './modules.mjs';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+const loader = register({ namespace: 'build' });
+const source = (path) => loader.import(`../src/${path}`, import.meta.url);
 const [modules, patches] = await Promise.all([compileModules(), precompiledPatches()]);
 writeFileSync('dist/src/chunks/LICENSES.txt', licencesOf(modules.inputs));
 const precompiled = gzipSync(JSON.stringify(patches));
@@ -60,11 +62,10 @@ for (const example of ['go/example', 'lock-step/examples']) {
 mkdirSync('dist/src/node/maelstrom', { recursive: true });
 writeFileSync('dist/src/node/maelstrom/main.js', "#!/usr/bin/env node\nimport '../../cli/raft-node/main.js';\n");
 for (const program of Object.values(manifest.bin)) chmodSync(program, 0o755);
+(await source('run/record/assay-build.ts')).writeBuildFile('.');
 
 /** The known bugs of the reference protocols, ready to load without the sources (src/consensus/patches/README.md). */
 async function precompiledPatches() {
-  const loader = register({ namespace: 'build' });
-  const source = (path) => loader.import(`../src/${path}`, import.meta.url);
   const { precompile } = await source('consensus/patches/compiled-modules.ts');
   const { FORMER_HOOKS_PATCH } = await source('consensus/patches/former-hooks.ts');
   const lists = readdirSync('src/consensus/mutants').filter((name) => name.endsWith('.ts'));

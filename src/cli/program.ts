@@ -4,7 +4,7 @@ import { NeedsContainerError } from '../backends/needs-container.js';
 import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { watchBuilds } from '../core/modules/builds.js';
-import { assayVersion } from '../run/record/versions.js';
+import { assayBuild } from '../run/record/assay-build.js';
 import { COMMANDS } from './command-list.js';
 import { EXIT, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
@@ -78,7 +78,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
 async function buildProgram(words: readonly string[], session: Session): Promise<Command> {
   const program = new Command('assay')
     .description('Certifies consensus implementations: runs a cluster under faults and checks the results.')
-    .version(assayVersion(), '-v, --version', 'print the version')
+    .version(assayBuild().version, '-v, --version', 'print the version and the commit')
     .helpOption('-h, --help', 'show this help')
     .helpCommand(false)
     .addHelpText('after', `\n${EXAMPLES}\n\n${WITH_NPX}\n\n${exitCodesHelp()}`)

@@ -59,6 +59,8 @@ describe('installing Assay', () => {
     const { stdout } = await execa('node_modules/.bin/assay', run.split(' '), { cwd: folder, reject: false });
     const { id, verdict } = JSON.parse(stdout);
     expect(verdict).toBe('invalid');
+    const { facts } = JSON.parse(readFileSync(join(folder, 'results', id, 'run.json'), 'utf8'));
+    expect(facts.assay).toBe(builtVersion());
     expect(readFileSync(join(folder, 'results', id, 'report.html'), 'utf8')).toMatch(/<ins>\+.*tookEffect/);
 
     const { exports, bin } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
@@ -152,9 +154,14 @@ describe('the CI templates and workflows', () => {
     const help = await typed('npx --no assay help');
     expect(help).toContain('This help: npx --no assay help');
     const { version } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
-    expect(await typed(/^The version: (.*)/m.exec(help)?.[1])).toBe(version);
+    expect(builtVersion().split('+')).toEqual([version, expect.stringMatching(/^([\da-f]{9}|unknown)\b/)]);
+    expect(await typed(/^The version: (.*)/m.exec(help)?.[1])).toBe(builtVersion());
   });
 });
+
+function builtVersion(): string {
+  return JSON.parse(readFileSync(join(PACKAGE_ROOT, 'dist/build.json'), 'utf8')).version;
+}
 
 /** Installs Assay into the folder: at night with npm, and otherwise as a copy. */
 async function install(folder: string): Promise<void> {

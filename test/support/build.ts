@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import type { TestProject } from 'vitest/node';
 import { buildSupervisor } from '../../src/guests/linux/build.js';
+import { writeBuildFile } from '../../src/run/record/assay-build.js';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -18,7 +19,9 @@ const SOURCES = ['src', 'spec', 'workloads', 'nemeses', '.tooling', 'package.jso
 /** Builds `dist/` before the tests that use the program, unless it is newer than all sources. */
 export default async function setup(project: TestProject): Promise<() => void> {
   const isCurrent = existsSync(BUILT) && SOURCES.every((source) => newestMs(source) < statSync(BUILT).mtimeMs);
-  if (!isCurrent) await execa('npm', ['run', 'build'], { stdio: ['ignore', 'ignore', 'inherit'] });
+  // A commit changes the version, but no source.
+  if (isCurrent) writeBuildFile('.');
+  else await execa('npm', ['run', 'build'], { stdio: ['ignore', 'ignore', 'inherit'] });
   // Otherwise each worker would compile it at the same time. Tests that need it say why it cannot be built.
   if (process.platform === 'linux') await buildSupervisor().catch(() => {});
   const shared = mkdtempSync(join(tmpdir(), 'assay-shared-'));

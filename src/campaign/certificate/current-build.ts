@@ -1,6 +1,6 @@
 // What a certification would test right now: the program, the adapter and the other plugins.
 import { buildPartsOf, type CodeHashes, hashOfBuild } from '../../backends/build/build.js';
-import { hashOfValue, memoizeByFile } from '../../backends/build/file-hashes.js';
+import { memoizeByFile } from '../../backends/build/file-hashes.js';
 import { importedModulesOf } from '../../backends/build/modules.js';
 import { hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -10,7 +10,7 @@ import { type Catalogue, findPlugin, findSystem, pluginNamesOf } from '../../run
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { fileOf, originOf } from '../../run/catalogue/plugin-files.js';
 import { planRun, upgradesOf } from '../../run/plan/plan-run.js';
-import { assayVersion } from '../../run/record/versions.js';
+import { assayBuild } from '../../run/record/assay-build.js';
 
 interface Certified extends Pick<RunOptions, 'system' | 'systemOptions'> {
   readonly backends: readonly string[];
@@ -27,8 +27,10 @@ export async function buildOfCampaign(given: Certified, catalogue: Catalogue): P
   const system = findSystem(given, catalogue);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, given.systemOptions);
   const parts = { ...pluginParts([system, ...catalogue.workloads.values(), ...catalogue.nemeses.values()]) };
-  if (originOf(system) === 'assay') parts[`Assay's own adapter ${system.name}`] = hashOfValue(assayVersion());
-  if (nodeTraitsOf(system).hosted) return parts;
+  const isBuiltIn = originOf(system) === 'assay';
+  if (isBuiltIn) parts[`Assay's own adapter ${system.name}`] = assayBuild().hash;
+  if (nodeTraitsOf(system).hosted)
+    return isBuiltIn ? { ...parts, [`${WHOLE_PROGRAM_PREFIX} Assay`]: assayBuild().hash } : parts;
   for (const name of given.backends) {
     const wanted = { system, systemOptions, onProgress: () => {} };
     const build = await findPlugin('backend', name, catalogue.backends).build?.(wanted).catch(unlessAssays);

@@ -10,7 +10,7 @@ import { SCHEDULE_FILE } from '../../results/store/schedule-file.js';
 import { loadPluginFiles } from '../catalogue/catalogue.js';
 import { isBuiltInFile } from '../catalogue/plugin-files.js';
 import { executeRun } from '../execute-run.js';
-import { assayVersion } from '../record/versions.js';
+import { assayBuild } from '../record/assay-build.js';
 import { FileTree } from './file-tree.js';
 import { watchReads } from './harness-reads.js';
 import { FORMAT_VERSION } from './manifest.js';
@@ -19,6 +19,8 @@ import { UsedFiles } from './used-files.js';
 import { writeArchive } from './write-archive.js';
 
 async function playAndPack({ options, repeats, plugins, scratch, draft }: PackingRequest): Promise<PackResult> {
+  // First, so that the files which this reads are not packed.
+  const assay = assayBuild().version;
   const project = projectFolder();
   const used = new UsedFiles(project, scratch);
   hostAccess.observer = used;
@@ -45,7 +47,7 @@ async function playAndPack({ options, repeats, plugins, scratch, draft }: Packin
     run.add(`/${name}`, 'read');
   const files = await writeArchive(draft, new Map([[ARCHIVE_PARTS.run, run], ...trees]), {
     format: FORMAT_VERSION,
-    assay: assayVersion(),
+    assay,
     system: options.system,
     architecture: record.facts.processor && process.arch,
     project,

@@ -1,7 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { arch, cpus, platform, release } from 'node:os';
-import { join } from 'node:path';
-import { packageFolder } from '../../backends/package-files.js';
+import { assayBuild } from './assay-build.js';
 
 let facts: Readonly<Record<string, string>> | undefined;
 
@@ -11,14 +9,9 @@ let facts: Readonly<Record<string, string>> | undefined;
  */
 export function harnessFacts(): Record<string, string> {
   facts ??= {
-    assay: assayVersion(),
+    assay: assayBuild().version,
     node: process.version,
     platform: `${platform()} ${release()} ${arch()}, ${cpus().length} cores`,
   };
   return { ...facts };
-}
-
-export function assayVersion(): string {
-  const manifest = JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')) as { version: string };
-  return manifest.version;
 }
