@@ -14,7 +14,7 @@ import { dedupeMarked } from './dedupe-marked.js';
 import { worthListing } from './listed-anomalies.js';
 import { MembershipComparer } from './replicas/configurations.js';
 import { DigestComparer } from './replicas/digests.js';
-import { FaultAllowances, findingAt, type LossyFaultKinds } from './replicas/node-faults.js';
+import { FaultAllowances, findingAt, type LossyFaultKinds, WIPED } from './replicas/node-faults.js';
 import { type ClusterQuorum, ENTRIES_LOST_RULE, LostEntriesCheck } from './replicas/short-logs.js';
 import { type CounterDrop, CounterResetDetector } from './restarting-counter.js';
 
@@ -264,6 +264,10 @@ class StatusChecker implements StatusJudge {
     const marked: MarkedFinding[] = [];
     const add = (finding: Anomaly, reason?: MarkReason) =>
       reason ? marked.push({ ...finding, reason }) : anomalies.push(finding);
+    const addLoss = (loss: Anomaly, reason?: MarkReason) => {
+      const isWiped = reason === 'no-member' && loss.nodes?.every((node) => faults.wasWiped(node, loss.toUs ?? 0));
+      return isWiped ? marked.push({ ...loss, reason, message: WIPED }) : add(loss, reason);
+    };
     for (const [term, leaders] of this.leaders) {
       const hasTraitor = [...leaders].some(([node, fromUs]) =>
         faults.timeline.isTraitor(node, fromUs + STEADY_AFTER_US),
@@ -273,16 +277,16 @@ class StatusChecker implements StatusJudge {
     }
     for (const fall of this.allFalls()) {
       const { kind, node, timeUs, firstUs = timeUs, story } = fall;
-      add(findingAt(kind, node, firstUs, story), restarts.has(fall) ? 'odd-status' : this.reasonFor(fall));
+      addLoss(findingAt(kind, node, firstUs, story), restarts.has(fall) ? 'odd-status' : this.reasonFor(fall));
     }
     // A counter that restarts says nothing about committed entries.
     const ofCounter = restarts.size > 0 ? 'odd-status' : undefined;
     for (const loss of logs.anomalies()) add(loss, ofCounter);
-    for (const loss of logs.marked()) add(loss, ofCounter ?? loss.reason);
+    for (const loss of logs.marked()) addLoss(loss, ofCounter ?? loss.reason);
     for (const { node, story, timeUs, reported } of this.lostTerms) {
       const excuse = faults.excuse('loses-data', node, reported.fromUs, timeUs);
       const reason = excuse ?? faults.reasonForLoss(node, reported.fromUs, reported.toUs, timeUs);
-      add(findingAt('term-fell', node, timeUs, story), reason);
+      addLoss(findingAt('term-fell', node, timeUs, story), reason);
     }
     for (const { finding, reason } of this.configurations.differences()) add(finding, reason);
     return { anomalies: [...anomalies, ...digests.anomalies()], ...dedupeMarked([...marked, ...digests.marked()]) };

@@ -1,8 +1,8 @@
 // The rule for assertions that only report an injected error of the disk. README.md gives its reasons.
 import type { AssertionReport } from '../../core/history/assertions.js';
+import { namesDiskError } from '../../core/history/disk-words.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
-import { namesDiskError } from '../crashes/last-words.js';
 import { SHUTDOWN_GRACE_US } from '../crashes/rule.js';
 
 /** A message that says that the state is wrong. No error of the disk excuses that. */

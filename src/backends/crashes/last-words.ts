@@ -2,10 +2,6 @@
 import { saysNoReason } from '../../core/history/complaints.js';
 import { GLOG_CHECK_PATTERN } from '../../core/history/crash-words.js';
 
-/** Java speaks of an unsafe memory access when it cannot write a mapped file. */
-const DISK_ERROR =
-  /input\/output error|\b(i\/o|io) ?error|no space left|disk (is )?full|quota exceeded|short write|iostream error|SyncFailed|unsafe memory access operation|\b(EIO|ENOSPC|EDQUOT)\b|\berrno[ :=]*(5|28)\b/i;
-
 const FAILS = /\b(fail|cannot|can't|could ?n[o']t|unable|error)/i;
 const USES_DISK =
   /\b(p?writ(e|es|ev|ing)|f?(data)?sync(ing)?|flush(ing)?|persist(ing)?|sav(e|ing)|stor(e|ing)|append(ing)?|f?truncat(e|ing)|renam(e|ing)|disk)\b|\b(open|creat)(e|ing)? .*\b(file|directory|log|wal|segment|snapshot)\b/i;
@@ -99,10 +95,6 @@ export function onlyMentionsStop(words: string): boolean {
 export function linesBeforeStop(lines: readonly string[]): readonly string[] {
   const at = lines.findIndex((line) => GOT_STOP_SIGNAL.test(line));
   return lines.slice(0, Math.max(0, at));
-}
-
-export function namesDiskError(words: string): boolean {
-  return DISK_ERROR.test(words);
 }
 
 /** Whether the words say that the program's state is wrong. */

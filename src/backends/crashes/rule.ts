@@ -1,6 +1,8 @@
 // The one rule for crashes. The manual states it under `crashes`, and test/contract/crash-cases.ts has its cases.
+
 import { complaintIn, failedConditionOf, isFatal, saysNoReason } from '../../core/history/complaints.js';
 import { isBadAccess, lacksReason, lastWordsIn, signalOf } from '../../core/history/crash-words.js';
+import { namesDiskError } from '../../core/history/disk-words.js';
 import type { Caller, CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { isOwnCaller } from '../../core/history/stack-frames.js';
@@ -14,7 +16,6 @@ import {
   isExplainedByStop,
   linesBeforeStop,
   namesDamage,
-  namesDiskError,
   onlyMentionsStop,
   tellsOfFailedRequest,
   tellsOfLostConnection,

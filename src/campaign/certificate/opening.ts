@@ -7,7 +7,7 @@ import { html, type Markup } from '../../results/report/page/markup.js';
 import { outcomesOf } from '../../results/report/page/properties-section.js';
 import { propertyLines } from '../../results/report/properties-text.js';
 import type { PropertyRow } from '../../results/store/properties.js';
-import { caveatRows, describeMark } from '../../results/words/describe-caveats.js';
+import { describeExpected, describeToReview } from '../../results/words/describe-caveats.js';
 import { describeFaultsTested } from '../../results/words/describe-faults-tested.js';
 import { describeWhere } from '../../results/words/describe-result.js';
 import { describeCases, SUITE_HEADING } from '../../results/words/describe-suite.js';
@@ -37,9 +37,8 @@ export function definitionLines(row: PropertyRow): string[] {
 }
 
 function answersOf(certificate: Certificate): (readonly [name: string, text: string])[] {
-  const marked = certificate.excused ? caveatRows(certificate.excused).marked : [];
-  const findings = marked.reduce((sum, { times }) => sum + times, 0);
-  const example = marked[0] && describeMark(marked[0].reason).replace(/^.*? because /, '');
+  const { excused } = certificate;
+  const [findings, expected] = excused ? [describeToReview(excused), describeExpected(excused)] : [];
   const partly = namesWith(certificate, 'partly');
   return [
     ['Build', describeBuild(certificate)],
@@ -47,9 +46,8 @@ function answersOf(certificate: Certificate): (readonly [name: string, text: str
     ...(certificate.conformance ? [[SUITE_HEADING, describeCases(certificate.conformance)] as const] : []),
     ...(partly.length > 0 ? [['Checked in part', `${enumerated(partly)}.`] as const] : []),
     ['Not checked', describeGaps(certificate)],
-    ...(findings > 0
-      ? [['Not counted', `${count(findings, 'finding')} (listed below), for example because ${example}.`] as const]
-      : []),
+    ...(findings ? [['Findings', `${findings} (listed below).`] as const] : []),
+    ...(expected ? [['Effects of faults', `${expected}.`] as const] : []),
   ];
 }
 

@@ -11,7 +11,7 @@ import { definitionsSection, propertiesSection } from '../../results/report/page
 import { renderPage } from '../../results/report/page/shell.js';
 import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/page/verdict-badge.js';
 import { readableTime } from '../../results/report/page/verdict-banner.js';
-import type { Caveats } from '../../results/store/caveats.js';
+import type { CaveatCount, Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
@@ -46,7 +46,7 @@ export function renderCertificateText(certificate: Certificate): string {
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
     ...(certificate.excused?.counts.length
-      ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
+      ? ['', 'What the verdict leaves out', ...caveatLines(certificate.excused)]
       : []),
     ...textSection('The properties in detail', certificate.properties?.flatMap(definitionLines) ?? []),
     ...textSection(SUITE_HEADING, caseLines(certificate.conformance, { hasRules: true })),
@@ -75,10 +75,11 @@ function withPlainNames(certificate: Certificate): Certificate {
 
 function caveatLines(caveats: Caveats): string[] {
   const rows = Object.values(caveatRows(caveats)).flat();
-  const width = Math.max(...rows.map(({ reason }) => reason.length));
+  const labelOf = ({ reason, expected }: CaveatCount): string => (expected ? `${reason} (expected)` : reason);
+  const width = Math.max(...rows.map((row) => labelOf(row).length));
   return rows.map((row) => {
     const { summary, title, runId = rewordForUsers(title) } = row.example;
-    return `  ${row.reason.padEnd(width)}  ${describeRunShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
+    return `  ${labelOf(row).padEnd(width)}  ${describeRunShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
   });
 }
 

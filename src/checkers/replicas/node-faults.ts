@@ -12,6 +12,9 @@ import { type FaultKind, nodesOf, stopsGracefully } from '../../core/ports/fault
 /** What a node has reported this long before its end is nearly always on its disk, so losing it earns a warning. */
 const USUALLY_DURABLE_US = 100_000;
 
+/** The message of a finding that a node has less than before, after {@link FaultAllowances.wasWiped}. */
+export const WIPED = 'a removed member came back without its data, which Assay had deleted';
+
 /** A finding about one node at one time. */
 export function findingAt(
   kind: string,
@@ -76,6 +79,14 @@ export class FaultAllowances {
     const isRecorded = (timeUs: Micros) => removals.some((span) => span.fromUs === timeUs);
     const { wipes = [] } = this.memberChanges() ?? {};
     return wipes.some((wipe) => wipe.node === node && wipe.timeUs <= toUs && !isRecorded(wipe.timeUs));
+  }
+
+  /** Whether the node's latest removal up to this time was one that deletes its data. */
+  wasWiped(node: NodeId, toUs: Micros): boolean {
+    const latest = this.timeline.faults({ node, kind: 'remove-member', toUs }).at(-1);
+    if (latest?.fault.kind === 'remove-member' && latest.fault.wipe) return true;
+    const { wipes = [] } = this.memberChanges() ?? {};
+    return wipes.some((wipe) => wipe.node === node && wipe.timeUs <= toUs && wipe.timeUs >= (latest?.fromUs ?? 0));
   }
 
   /** Whether the node was being restarted with other options. Nobody knows which process answered then. */

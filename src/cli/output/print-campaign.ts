@@ -65,7 +65,12 @@ import {
   describeGaps as describeUntestedAssertions,
 } from '../../results/words/describe-assertions.js';
 import { describeBugChanges } from '../../results/words/describe-bugs.js';
-import { caveatRows, describeRunShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
+import {
+  caveatRows,
+  describeExpected,
+  describeRunShare,
+  summarizeCaveats,
+} from '../../results/words/describe-caveats.js';
 import { changeLines } from '../../results/words/describe-change.js';
 import { confirmedFaultsOf } from '../../results/words/describe-faults-tested.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
@@ -386,12 +391,14 @@ function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: Campaign
 function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
   const caveats = caveatsOf(record);
   const { marked, unjudged } = summarizeCaveats(caveats);
+  const expected = describeExpected(caveats);
   return [
     ...caveatRows(caveats).warnings.flatMap((row) => [
       `${verdictWord('warning')}: ${describeRunShare(row, caveats)}. The first: ${warningOf(row.example.summary)}`,
       record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
-    ...marked.map((line) => `${colours.yellow('not counted as violations')}: ${line}`),
+    ...marked.map((line) => `${colours.yellow('to review')}: ${line}`),
+    expected,
     unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
     unjudged !== '' &&
       record.tested &&

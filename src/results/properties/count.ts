@@ -4,6 +4,7 @@ import { groupBy } from '../../core/kernel/maps.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { OUTCOMES, type Outcome, type PropertyCount } from '../store/properties.js';
+import { expectedEffectOf } from '../verdict/expected-effects.js';
 import { checkLabelOf } from '../verdict/marks.js';
 import type { Check, Claim, JudgedRun } from './claim.js';
 import { claimsOf, plainClaim } from './claims.js';
@@ -17,6 +18,7 @@ interface Judgement {
   readonly lacks?: string | undefined;
   readonly violations: readonly string[];
   readonly excused: number;
+  readonly expected: number;
 }
 
 /** How a campaign takes a run. */
@@ -44,13 +46,15 @@ function judgementsOf(check: Check, claims: readonly Claim[]): Judgement[] {
   const isCovered = kinds.every((kind) => claims.some((claim) => breaks(claim, kind)));
   return [...claims, ...(isCovered ? [] : [plainClaim(check)])].map((claim) => {
     const violations = [...new Set(kinds.filter((kind) => breaks(claim, kind)))];
-    const excused = marked.reduce((sum, { kind, times = 1 }) => sum + (breaks(claim, kind) ? times : 0), 0);
+    const own = marked.filter(({ kind }) => breaks(claim, kind));
+    const timesOf = (findings: typeof own): number => findings.reduce((sum, { times = 1 }) => sum + times, 0);
     return {
       claim,
       checker,
       workload,
       violations,
-      excused,
+      excused: timesOf(own),
+      expected: timesOf(own.filter((each) => expectedEffectOf(checker, each))),
       ...(violations.length > 0 ? { outcome: 'broken' } : outcomeOf(check, claim)),
     };
   });
@@ -116,8 +120,14 @@ function countOf(alike: readonly Judgement[], { hasVerdict = true, isKnown }: St
     violations: isVoid ? [] : [...new Set(alike.flatMap(({ violations }) => violations))],
     known: outcome === 'broken' && isKnown ? 1 : 0,
     excused: alike.reduce((sum, { excused }) => sum + excused, 0),
+    ...sumOfExpected(alike),
     lacks: lacks === undefined ? {} : { [outcome]: lacks },
   };
+}
+
+function sumOfExpected(parts: readonly Pick<PropertyCount, 'expected'>[]): Pick<PropertyCount, 'expected'> {
+  const expected = parts.reduce((sum, part) => sum + (part.expected ?? 0), 0);
+  return expected > 0 ? { expected } : {};
 }
 
 export function sumOfProperties(parts: readonly (readonly PropertyCount[])[]): PropertyCount[] {
@@ -134,6 +144,7 @@ function add(sum: PropertyCount, part: PropertyCount): PropertyCount {
     violations: [...new Set([...sum.violations, ...part.violations])],
     known: sum.known + part.known,
     excused: sum.excused + part.excused,
+    ...sumOfExpected([sum, part]),
     lacks: { ...part.lacks, ...sum.lacks },
   };
 }

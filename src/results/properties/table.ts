@@ -69,13 +69,11 @@ export function runsOf({ runs }: PropertyCount): number {
 }
 
 function summaryOf(property: PropertyCount, status: PropertyStatus, isOfManyRuns: boolean): string {
-  const { runs, lacks, violations, known, excused } = property;
+  const { runs, lacks, violations, known } = property;
   const inRuns = (times = 0): string => (isOfManyRuns ? ` in ${count(times, 'run')}` : '');
   switch (status) {
-    case 'holds': {
-      const evidence = describeEvidence(property.evidence);
-      return excused > 0 ? `${evidence}; ${count(excused, 'finding')} not counted` : evidence;
-    }
+    case 'holds':
+      return [describeEvidence(property.evidence), ...describeExcused(property)].join('; ');
     case 'broken':
       return `broken${inRuns(runs.broken)}${known === runs.broken ? ', as known' : ''}: ${violations.join(', ')}`;
     case 'undecided':
@@ -87,6 +85,14 @@ function summaryOf(property: PropertyCount, status: PropertyStatus, isOfManyRuns
     case 'unchecked':
       return `not checked: ${lacks.unchecked ?? 'its check had nothing to examine'}`;
   }
+}
+
+/** "2 findings to review", "104 expected effects": each if the property has any. */
+export function describeExcused({ excused, expected = 0 }: PropertyCount): string[] {
+  return [
+    ...(excused > expected ? [`${count(excused - expected, 'finding')} to review`] : []),
+    ...(expected > 0 ? [count(expected, 'expected effect')] : []),
+  ];
 }
 
 /** "68,008 operations" */

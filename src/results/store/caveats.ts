@@ -1,12 +1,28 @@
 import { z } from 'zod';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
 
+/** What a fault is meant to cause. `expectedEffectOf` has the rule of each. */
+const EXPECTED_EFFECTS = [
+  'disk-exit',
+  'removed-exit',
+  'wiped-member',
+  'skewed-timer',
+  'killed-command',
+  'treason',
+] as const;
+
+export type ExpectedEffect = (typeof EXPECTED_EFFECTS)[number];
+
 const caveatCountSchema = z.object({
   reason: z
     .enum([...MARK_REASONS, 'warning', 'not-judged'])
     .describe(
       'Why the findings are not counted as violations. For a check that warned or was skipped: warning or not-judged.',
     ),
+  expected: z
+    .enum(EXPECTED_EFFECTS)
+    .optional()
+    .describe('Present if these are expected effects of a fault, which need no review. Absent before version 1.0.'),
   checker: z.string(),
   message: z
     .string()

@@ -29,7 +29,8 @@ export const propertyCountSchema = propertySchema.extend({
   partialEvidence: evidenceSchema.describe('The same for the runs that checked it in part.'),
   violations: z.array(z.string()).describe('The kinds of violation that broke it.'),
   known: natural.describe('Of the runs that broke it, those that had only known failures.'),
-  excused: natural.describe('Findings against it that were not counted as violations.'),
+  excused: natural.describe('Findings against it that were not counted as violations, including the expected effects.'),
+  expected: natural.optional().describe('Of those, the expected effects of faults. Absent if there are none.'),
   lacks: z
     .partialRecord(z.enum(OUTCOMES), z.string())
     .describe('For each outcome but `held` and `broken`: its reason in the first such run.'),

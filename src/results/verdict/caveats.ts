@@ -4,6 +4,7 @@ import { sumByName } from '../../core/kernel/sum-by-name.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../store/caveats.js';
 import type { RunRecord } from '../store/run-record.js';
+import { expectedEffectOf } from './expected-effects.js';
 import { failureIn, nameOf } from './failure.js';
 import { checkLabelOf } from './marks.js';
 
@@ -19,7 +20,9 @@ export function countMarked(checks: readonly Check[], run: Example = { title: ''
     marked.map((anomaly): CaveatCount => {
       const { reason, message: said, nodes = [], times = 1, title } = anomaly;
       const message = (said && normalised(said, nodes)) || nameOf(failureIn({ checker, anomaly }));
-      return { reason, checker, message, times, runs: 1, example: { ...run, summary: title } };
+      const expected = expectedEffectOf(checker, anomaly);
+      const example = { ...run, summary: title };
+      return { reason, ...(expected && { expected }), checker, message, times, runs: 1, example };
     }),
   );
   return [...groupBy(all, keyOf).values()].map((alike) => ({ ...alike.reduce(add), runs: 1 }));
@@ -80,12 +83,13 @@ export function lacksExample(counts: readonly CaveatCount[], checks: readonly Ch
   });
 }
 
-function hasRoom(counts: readonly CaveatCount[], { reason }: CaveatCount): boolean {
-  return counts.filter((row) => row.reason === reason && row.message !== undefined).length < MOST.messages;
+function hasRoom(counts: readonly CaveatCount[], { reason, expected }: CaveatCount): boolean {
+  const alike = counts.filter((row) => row.reason === reason && row.expected === expected);
+  return alike.filter((row) => row.message !== undefined).length < MOST.messages;
 }
 
-function keyOf({ reason, checker, message = '' }: CaveatCount): string {
-  return `${reason} ${checker} ${message}`;
+function keyOf({ reason, expected, checker, message = '' }: CaveatCount): string {
+  return `${reason} ${expected} ${checker} ${message}`;
 }
 
 function add(sum: CaveatCount, row: CaveatCount): CaveatCount {

@@ -1,7 +1,7 @@
 import type { MarkReason } from '../../core/contracts/marks.js';
-import { count, grouped } from '../../core/kernel/count.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import type { CaveatCount, Caveats } from '../store/caveats.js';
+import type { CaveatCount, Caveats, ExpectedEffect } from '../store/caveats.js';
 import type { RunRecord } from '../store/run-record.js';
 import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
 import { EXCUSE_RULES, type VerdictEffect } from '../verdict/reasons.js';
@@ -13,14 +13,25 @@ export const EFFECT_WORDS: Readonly<Record<VerdictEffect, string>> = {
   consequence: 'Not counted',
 };
 
+/** One and many of each expected effect. */
+const EXPECTED_WORDS: Readonly<Record<ExpectedEffect, readonly [one: string, many: string]>> = {
+  'disk-exit': ['exit after a disk fault', 'exits after disk faults'],
+  'removed-exit': ['exit of a removed member', 'exits of removed members'],
+  'wiped-member': ['empty restart of a wiped member', 'empty restarts of wiped members'],
+  'skewed-timer': ['timer skewed by a fault', 'timers skewed by faults'],
+  'killed-command': ['test command that lost its node', 'test commands that lost their nodes'],
+  treason: ['rule broken by a traitor', 'rules broken by traitors'],
+};
+
 /** How much of a message the summary quotes. */
 const LONGEST_QUOTE = 60;
 
-/** "Not counted as a violation because a fault had broken the node's disk" */
-export function describeMark(reason: CaveatCount['reason']): string {
+/** "Not counted as a violation because a fault had broken the node's disk", or with `expected` "Expected because …". */
+export function describeMark(reason: CaveatCount['reason'], expected?: ExpectedEffect): string {
   if (reason === 'warning') return 'Warning';
   if (reason === 'not-judged') return 'Not checked';
-  return `${EFFECT_WORDS[EXCUSE_RULES[reason].effect]} because ${EXCUSE_RULES[reason].because}`;
+  const { effect, because } = EXCUSE_RULES[reason];
+  return `${expected ? 'Expected' : EFFECT_WORDS[effect]} because ${because}`;
 }
 
 /** A check's marked findings in sentences, those with the same reason and message once. */
@@ -30,19 +41,48 @@ export function describeMarked(check: RunRecord['checks'][number]): string[] {
     ({ times, example }) => check.verdict !== 'unknown' || times > 1 || !check.summary.includes(example.summary),
   );
   return sumOfCaveats([{ counts, checked: {} }]).counts.map(
-    ({ reason, times, example }) =>
-      `${describeMark(reason)}: ${example.summary}${times > 1 ? ` (and ${grouped(times - 1)} more)` : ''}.`,
+    ({ reason, expected, times, example }) =>
+      `${describeMark(reason, expected)}: ${example.summary}${times > 1 ? ` (and ${grouped(times - 1)} more)` : ''}.`,
   );
 }
 
-/** The rows in the order in which they are shown: findings, warnings, what was not judged; each the most frequent first. */
-export function caveatRows({ counts }: Caveats): Record<'marked' | 'warnings' | 'unjudged', CaveatCount[]> {
+/**
+ * The rows in the order in which they are shown, each kind with the most frequent first: the findings to review
+ * (`marked`), warnings, what was not judged, and the expected effects of faults.
+ */
+export function caveatRows({
+  counts,
+}: Caveats): Record<'marked' | 'warnings' | 'unjudged' | 'expected', CaveatCount[]> {
+  const sorted = counts.toSorted((left, right) => right.times - left.times);
   const byReason = groupBy(
-    counts.toSorted((left, right) => right.times - left.times),
+    sorted.filter(({ expected }) => !expected),
     ({ reason }) => reason,
   );
   const { warning = [], 'not-judged': unjudged = [], ...marked } = Object.fromEntries(byReason);
-  return { marked: Object.values(marked).flat(), warnings: warning, unjudged };
+  const expected = [...groupBy(sorted, (row) => row.expected)].flatMap(([effect, rows]) => (effect ? rows : []));
+  return { marked: Object.values(marked).flat(), warnings: warning, unjudged, expected };
+}
+
+export function timesOf(rows: readonly CaveatCount[]): number {
+  return rows.reduce((sum, { times }) => sum + times, 0);
+}
+
+/** "104 exits after disk faults" */
+export function describeEffect(effect: ExpectedEffect, times: number): string {
+  return count(times, ...EXPECTED_WORDS[effect]);
+}
+
+/** "314 timers skewed by faults and 104 exits after disk faults, as expected". Undefined if there are no such effects. */
+export function describeExpected(caveats: Caveats): string | undefined {
+  const effects = [...groupBy(caveatRows(caveats).expected, (row) => row.expected as ExpectedEffect)];
+  const parts = effects.map(([effect, rows]) => describeEffect(effect, timesOf(rows)));
+  return parts.length > 0 ? `${enumerated(parts)}, as expected` : undefined;
+}
+
+/** "2 findings to review". Undefined if there are none. */
+export function describeToReview(caveats: Caveats): string | undefined {
+  const times = timesOf(caveatRows(caveats).marked);
+  return times > 0 ? `${count(times, 'finding')} to review` : undefined;
 }
 
 /** "catch-up in 3 of 40 runs", out of the runs that had this check. For findings: "crashes, 5 times in 3 runs". */
@@ -54,15 +94,15 @@ export function describeRunShare({ reason, checker, message, times, runs }: Cave
 /** A message that is only the name of a rule, such as `committed-entries-lost`. The report has it. */
 const RULE_NAME = /^[a-z]+(-[a-z]+)+$/;
 
-/** A line for each reason of the marked findings, and one for the checks that did not judge every run, or an empty one. */
+/** A line for each reason of the findings to review, and one for the checks that did not judge every run, or an empty one. */
 export function summarizeCaveats(caveats: Caveats): { readonly marked: string[]; readonly unjudged: string } {
   const { marked, unjudged } = caveatRows(caveats);
   const reasons = [...groupBy(marked, ({ reason }) => reason)].map(([reason, rows]) => {
     const { message = '', times: quoted = 0 } = rows.find((row) => row.message && !RULE_NAME.test(row.message)) ?? {};
     const quote = `“${message.length > LONGEST_QUOTE ? `${message.slice(0, LONGEST_QUOTE)}…` : message}”`;
-    const times = rows.reduce((sum, row) => sum + row.times, 0);
+    const times = timesOf(rows);
     const example = message && ` (${quoted < times ? `${grouped(quoted)} of them ` : ''}${quote})`;
-    return `${count(times, 'unusual event')}, because ${EXCUSE_RULES[reason as MarkReason].because}${example}`;
+    return `${count(times, 'finding')}, because ${EXCUSE_RULES[reason as MarkReason].because}${example}`;
   });
   const shares = groupBy(unjudged, (row) => describeRunShare(row, caveats).slice(row.checker.length));
   return {
@@ -71,12 +111,14 @@ export function summarizeCaveats(caveats: Caveats): { readonly marked: string[];
   };
 }
 
-/** The same in sentences, with the warnings. */
+/** The same in sentences, with the warnings and the expected effects. */
 export function describeCampaignCaveats(caveats: Caveats): string[] {
   const { marked, unjudged } = summarizeCaveats(caveats);
+  const expected = describeExpected(caveats);
   return [
     marked.length > 0 ? `Not counted as violations: ${marked.join('; ')}.` : '',
     ...caveatRows(caveats).warnings.map((row) => `Warning from ${describeRunShare(row, caveats)}.`),
     unjudged && `Not checked, or only in part: ${unjudged}.`,
+    expected ? `${expected}.` : '',
   ].filter(Boolean);
 }

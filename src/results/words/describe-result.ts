@@ -7,7 +7,7 @@ import type { PropertyRow } from '../store/properties.js';
 import { caveatsOf } from '../verdict/caveats.js';
 import { verdictForCi } from '../verdict/known.js';
 import { byVerdict, tallyOf } from '../verdict/tally.js';
-import { caveatRows } from './describe-caveats.js';
+import { caveatRows, describeExpected, describeToReview } from './describe-caveats.js';
 import { joinByReason } from './describe-left-out.js';
 import { describeUnplayedScenarios } from './describe-unplayed-scenarios.js';
 
@@ -43,15 +43,16 @@ export function notTestedOf(campaign: CampaignRecord): string[] {
   return [...describeUnavailable(campaign), ...joinByReason(campaign.leftOut.map(rewordForUsers))];
 }
 
-/** "3 runs were inconclusive, and 12 findings were not counted as violations." Undefined if there are none of either. */
+/** "3 runs were inconclusive. 2 findings to review. 104 exits after disk faults, as expected." Undefined if there is none of these. */
 export function describeSetAside(campaign: CampaignRecord): string | undefined {
   const { unknown } = byVerdict(tallyOf(campaign));
-  const excused = caveatRows(caveatsOf(campaign)).marked.reduce((sum, { times }) => sum + times, 0);
+  const caveats = caveatsOf(campaign);
   const parts = [
-    ...(unknown > 0 ? [`${count(unknown, 'run was', 'runs were')} inconclusive`] : []),
-    ...(excused > 0 ? [`${count(excused, 'finding was', 'findings were')} not counted as violations`] : []),
-  ];
-  return parts.length > 0 ? `${parts.join(', and ')}.` : undefined;
+    unknown > 0 && `${count(unknown, 'run was', 'runs were')} inconclusive`,
+    describeToReview(caveats),
+    describeExpected(caveats),
+  ].filter(Boolean);
+  return parts.length > 0 ? `${parts.join('. ')}.` : undefined;
 }
 
 /** What a reader should conclude for a release. It claims no more than the table does. */

@@ -57,9 +57,9 @@ describe('a hunt', () => {
       ['no space N', 3, 2],
       ['torn', 1, 1],
     ]);
-    expect(hunted.lines.join(' ')).toContain('4 findings were not counted');
+    expect(hunted.lines.join(' ')).toContain('4 findings to review');
     expect(hunted.verboseLines).toContain(
-      "not counted as violations: 4 unusual events, because a fault had broken the node's disk (3 of them “no space N”)",
+      "to review: 4 findings, because a fault had broken the node's disk (3 of them “no space N”)",
     );
     expect(JSON.parse(read(hunted.folder, 'hunt.json')).caveats).toEqual(hunted.record.caveats);
     const [first = '', second = ''] = storedRunsOf(hunted.record);
@@ -147,7 +147,7 @@ it('a certificate has what all runs excused, and `verify` notices a change to th
   const { record, folder } = campaign;
   const runs = record.runs.length + (record.replaced?.length ?? 0) + 1;
   expect(linesOf(campaign, true)).toContain(
-    `not counted as violations: ${runs} unusual events, because a fault had broken the node's disk (“torn”)`,
+    `to review: ${runs} findings, because a fault had broken the node's disk (“torn”)`,
   );
   for (const page of ['certificate.txt', 'certificate.html'])
     expect(read(folder, page)).toContain(`own, ${runs} times in ${runs} runs: `);

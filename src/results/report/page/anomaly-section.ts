@@ -1,7 +1,9 @@
 import { count } from '../../../core/kernel/count.js';
 import { checkerStoryOf } from '../../story/checker-story.js';
+import { caveatsOfRun } from '../../verdict/caveats.js';
+import { expectedEffectOf } from '../../verdict/expected-effects.js';
 import { type Finding, findingsOf, shownAtUs, worstFindingsFirst } from '../../verdict/findings.js';
-import { describeMark } from '../../words/describe-caveats.js';
+import { describeExpected, describeMark, describeToReview } from '../../words/describe-caveats.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUpExchange } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
@@ -52,13 +54,15 @@ export function markedSection(view: RunView): Markup | undefined {
     marked.map(
       (
         anomaly,
-      ) => html`<details class="more"><summary>${describeMark(anomaly.reason)}: ${anomaly.title} ${kindOf({ checker, anomaly, others: [], times: anomaly.times ?? 1 })}</summary>
+      ) => html`<details class="more"><summary>${describeMark(anomaly.reason, expectedEffectOf(checker, anomaly))}: ${anomaly.title} ${kindOf({ checker, anomaly, others: [], times: anomaly.times ?? 1 })}</summary>
 <ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showInTimelineButton(anomalyKey(view, anomaly))}</details>`,
     ),
   );
   if (all.length === 0) return undefined;
+  const caveats = caveatsOfRun(view.run.checks, { title: '' });
+  const gist = [describeToReview(caveats), describeExpected(caveats)].filter(Boolean).join('; ');
   return foldedSection(
-    { id: 'marked', title: 'Not counted as violations', gist: count(all.length, 'finding') },
+    { id: 'marked', title: 'Not counted as violations', gist },
     html`${all.slice(0, MAX_MORE)}
 ${all.length > MAX_MORE ? html`<p class="muted">${fullListOf(view)} lists ${all.length - MAX_MORE} more.</p>` : undefined}`,
   );

@@ -1,6 +1,6 @@
 // The table of properties on a page, and the definitions to which its rows link.
 import { count, grouped } from '../../../core/kernel/count.js';
-import { describeEvidence, runsOf } from '../../properties/table.js';
+import { describeEvidence, describeExcused, runsOf } from '../../properties/table.js';
 import { OUTCOMES, type Outcome, type PropertyRow, type PropertyStatus } from '../../store/properties.js';
 import { html, type Markup } from './markup.js';
 import { type Mark, verdictBadge } from './verdict-badge.js';
@@ -93,7 +93,7 @@ export function outcomesOf(row: PropertyRow): string {
   });
   return [
     ...(all > 0 ? sentences : [`Not checked: ${row.lacks.unchecked}.`]),
-    ...(row.excused > 0 ? [`${count(row.excused, 'finding was', 'findings were')} not counted as violations.`] : []),
+    ...describeExcused(row).map((text) => `${text}.`),
     ...(row.checks.length > 0 ? [`Judged by ${row.checks.join(', ')}.`] : []),
   ].join(' ');
 }

@@ -41,7 +41,7 @@ it('a valid certificate opens with what holds, the faults, the build, the gaps a
     expect(page).toMatch(new RegExp(`Holds</span></td><th scope="row"><a href="#[^"]+">${name}<`));
     expect(json.properties?.find((row) => row.name === name)?.status).toBe('holds');
   }
-  expect(text).toMatch(/^Not counted: \d+ findings? \(listed below\), for example because a fault had paused/m);
+  expect(text).toMatch(/^Effects of faults: .*\d+ timers? skewed by .*, as expected\.$/m);
   const gaps = renderCertificateText({
     ...json,
     notTested: ['remove-member on sim (the adapter cannot)'],

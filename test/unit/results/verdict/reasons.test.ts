@@ -4,9 +4,11 @@ import { crashChecker } from '../../../../src/checkers/crashes.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
 import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
+import { caveatsOf } from '../../../../src/results/verdict/caveats.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
 import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
 import { EXCUSE_RULES } from '../../../../src/results/verdict/reasons.js';
+import { caveatRows } from '../../../../src/results/words/describe-caveats.js';
 import { huntChecks } from '../../../support/hunt-checks.js';
 import { failedClient, panic } from '../../../support/later-trouble.js';
 import type { ReasonCase } from '../../../support/reason-case.js';
@@ -35,9 +37,10 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     expect(record.caveats?.counts).toContainEqual(
       expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
     );
-    expect(lines.join('\n')).toMatch(/\d+ findings? (was|were) not counted as violations|^not counted as violations:/m);
-    const said = verboseLines.filter((line) => line.startsWith('not counted as violations:')).join();
-    expect(said).toContain(EXCUSE_RULES[reason].because);
+    expect(lines.join(' ')).toMatch(/\d+ findings? to review|to review: |, as expected/);
+    const said = verboseLines.filter((line) => /^to review:|, as expected$/.test(line)).join();
+    const isExpected = caveatRows(caveatsOf(record)).expected.some((row) => row.reason === reason);
+    expect(said).toContain(isExpected ? 'as expected' : EXCUSE_RULES[reason].because);
     expect(said).not.toMatch(/“[a-z]+(-[a-z]+)+”/);
   });
 

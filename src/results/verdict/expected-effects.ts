@@ -1,0 +1,38 @@
+// Which of the findings that a reason excuses are only what a fault is meant to cause. All others are left for review.
+
+import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
+import { WIPED } from '../../checkers/replicas/node-faults.js';
+import type { MarkReason } from '../../core/contracts/marks.js';
+import { namesDiskError, namesFailedChecksum } from '../../core/history/disk-words.js';
+import type { ExpectedEffect } from '../store/caveats.js';
+
+interface Marked {
+  readonly reason: MarkReason;
+  readonly message?: string | undefined;
+}
+
+/**
+ * Undefined for a finding that somebody should review. An excuse alone is not enough, because it gives a system the
+ * benefit of the doubt: an exit after a disk fault is expected only if the node names the error that Assay injected.
+ */
+export function expectedEffectOf(checker: string, { reason, message = '' }: Marked): ExpectedEffect | undefined {
+  const isExit = checker === CRASHES_CHECK;
+  switch (reason) {
+    case 'bad-disk':
+      return isExit && (namesDiskError(message) || namesFailedChecksum(message)) ? 'disk-exit' : undefined;
+    case 'stalled-disk':
+      return 'disk-exit';
+    case 'no-member':
+      if (isExit) return /\bremoved\b/i.test(message) ? 'removed-exit' : undefined;
+      return message === WIPED ? 'wiped-member' : undefined;
+    case 'timer-fault':
+      return 'skewed-timer';
+    case 'node-taken-away':
+      return 'killed-command';
+    // A traitor runs the code of the honest nodes, so its crash or failed assertion may be their bug too.
+    case 'traitor':
+      return isEachPlaceDistinct(checker) ? undefined : 'treason';
+    default:
+      return undefined;
+  }
+}

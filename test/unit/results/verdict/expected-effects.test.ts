@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
+import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
+import { caveatsSection } from '../../../../src/results/report/campaign/caveats-section.js';
+import { caveatsOf, countMarked } from '../../../../src/results/verdict/caveats.js';
+import { expectedEffectOf } from '../../../../src/results/verdict/expected-effects.js';
+import { EXCUSE_RULES } from '../../../../src/results/verdict/reasons.js';
+import { describeMarked } from '../../../../src/results/words/describe-caveats.js';
+import { describeSetAside } from '../../../../src/results/words/describe-result.js';
+import { huntChecks } from '../../../support/hunt-checks.js';
+import { fault, judged, status } from '../../checkers/replicas/reports.js';
+
+it.each<[string, MarkReason, string, string | undefined]>([
+  ['crashes', 'bad-disk', 'cannot write "wal": input/output error', 'disk-exit'],
+  ['crashes', 'bad-disk', 'record 3 does not match its checksum', 'disk-exit'],
+  ['crashes', 'bad-disk', 'tocommit(9) is out of range. Was the raft log corrupted?', undefined],
+  ['crashes', 'bad-disk', 'exit code 1', undefined],
+  ['own-assertions', 'bad-disk', 'no space left on device', undefined],
+  ['crashes', 'no-member', 'this member was removed from the cluster', 'removed-exit'],
+  ['crashes', 'no-member', 'cannot join the cluster', undefined],
+  ['crashes', 'traitor', 'index out of range', undefined],
+  ['reported-status', 'traitor', '', 'treason'],
+  ['reported-status', 'unsynced', '', undefined],
+  ['raft-safety', 'timer-fault', '', 'skewed-timer'],
+])('what %s excuses as %s with the message "%s" is the expected effect %s', (checker, reason, message, effect) => {
+  expect(expectedEffectOf(checker, { reason, message })).toBe(effect);
+});
+
+it('nothing that is unproven, inconclusive or known is expected', () => {
+  const doubtful = MARK_REASONS.filter((reason) => EXCUSE_RULES[reason].effect !== 'excused' || reason === 'known');
+  expect(doubtful.filter((reason) => expectedEffectOf('crashes', { reason, message: 'EIO, removed' }))).toEqual([]);
+});
+
+it.each([
+  [true, 'wiped-member'],
+  [false, undefined],
+])('an empty log after a removal with wipe: %s is the expected effect %s', (wipe, effect) => {
+  const log = (index: number, ...times: number[]) =>
+    times.map((seconds) => status(seconds, 'n2', { commitIndex: index, lastIndex: index }));
+  const removal = fault(3, 5, { kind: 'remove-member', nodes: ['n2'], wipe });
+  const rows = countMarked([judged([log(9, 1, 2.9), removal, log(0, 4, 4.2)]).conclude()]);
+  expect(rows.map(({ reason, expected }) => [reason, expected])).toEqual([['no-member', effect]]);
+});
+
+describe('two exits that name a disk error, and one that does not', () => {
+  const exit = { reason: 'bad-disk', kind: 'panic', story: [], operations: [] } as const;
+  const marked = [
+    { ...exit, title: 'n1 is full', message: 'no space left on device', times: 2 },
+    { ...exit, title: 'n2 is lost', message: 'index out of range' },
+  ];
+  const check: CheckResult = { checker: 'crashes', verdict: 'valid', summary: '', anomalies: [], facts: {}, marked };
+
+  it('are told apart in a run', () => {
+    expect(describeMarked(check)).toEqual([
+      expect.stringMatching(/^Expected because .*n1 is full/),
+      expect.stringMatching(/^Not counted as a violation because .*n2 is lost/),
+    ]);
+  });
+
+  it('are counted apart in a campaign, whose page links the finding', async () => {
+    const { record } = await huntChecks([[check], [check]]);
+    expect(describeSetAside(record)).toBe('2 findings to review. 4 exits after disk faults, as expected.');
+    expect(propertiesOfCampaign(record).find(({ name }) => name === 'No crashes')).toMatchObject({
+      excused: 6,
+      summary: expect.stringContaining('; 2 findings to review; 4 expected effects'),
+    });
+    const page = caveatsSection(caveatsOf(record))?.text;
+    expect(page).toMatch(/id="findings".*report\.html.*n2 is lost.*id="expected".*n1 is full/s);
+  });
+});
