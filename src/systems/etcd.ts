@@ -10,6 +10,7 @@ import { etcdImage, programOf, readRelease, releases } from './etcd/releases.js'
 import { readStateDigest } from './etcd/state-digest.js';
 import { readStatus } from './etcd/status.js';
 import { moveLeader } from './etcd/transfer.js';
+import { WAL_FILES } from './etcd/write-ahead-log.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownServerOptions } from './shared/own-server.js';
@@ -122,7 +123,7 @@ export default defineSystem({
     peerPorts: [PEER_PORT],
     keepsConnections: true,
     dataFolder: '/assay/data',
-    checksummedFiles: '/assay/data/etcd/member/wal/*.wal',
+    checksummedFiles: WAL_FILES,
     // etcd, its Raft, and bbolt, which would not count by itself.
     packages: ['go.etcd.io', 'main'],
     command(context) {

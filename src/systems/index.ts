@@ -8,9 +8,12 @@
  * ```
  */
 
+import { WAL_FILES } from './etcd/write-ahead-log.js';
 import builtInEtcd from './etcd.js';
 import builtInEtcdRaft from './etcd-raft.js';
 import builtInHashicorpRaft from './hashicorp-raft.js';
+import basicNats from './nats/basic.js';
+import { readLogSteps as readNatsLogSteps } from './nats/log-steps.js';
 import builtInNats from './nats.js';
 import builtInOpenraft from './openraft.js';
 import builtInRatis from './ratis.js';
@@ -28,7 +31,6 @@ export { raftJudges } from './maelstrom/raft/judges.js';
 export { default as maelstrom } from './maelstrom.js';
 export { default as mariadb } from './mariadb.js';
 export { default as multiraft } from './multiraft.js';
-export { default as nats } from './nats/basic.js';
 export { default as parallelRaft } from './parallel-raft.js';
 export { default as pbft } from './pbft.js';
 export { default as pysyncobj } from './pysyncobj.js';
@@ -56,9 +58,12 @@ function asBase<BuiltIn extends { readonly offers: readonly string[] }>(system: 
   return { ...system, offers: system.offers.filter((offer) => !NOT_INHERITED.includes(offer)) };
 }
 
-export const etcd = asBase(builtInEtcd);
+// Users' adapters rely on `dataFiles` and `logSteps`. Our own systems do without them, because their messages show the same steps.
+export const etcd: typeof builtInEtcd = { ...asBase(builtInEtcd), dataFiles: [WAL_FILES] };
+export const nats: typeof basicNats = { ...basicNats, logSteps: readNatsLogSteps };
+export const fullNats: typeof builtInNats = { ...asBase(builtInNats), logSteps: readNatsLogSteps };
+
 export const etcdRaft = asBase(builtInEtcdRaft);
-export const fullNats = asBase(builtInNats);
 export const fullZookeeper = asBase(builtInZookeeper);
 export const hashicorpRaft = asBase(builtInHashicorpRaft);
 export const openraft = asBase(builtInOpenraft);
