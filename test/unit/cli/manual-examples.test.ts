@@ -18,7 +18,8 @@ import { REGISTERS } from '../../support/short-adapters.js';
 const { defineSystem, z } = plugin;
 const manual = readManual();
 const chapters = manual.filter(({ kind }) => kind === 'chapter');
-const adapter = chapters.find(({ names }) => names.includes('adapter'))?.text ?? '';
+const textOf = (chapter: string) => chapters.find(({ names }) => names.includes(chapter))?.text ?? '';
+const adapter = textOf('adapter') + textOf('clients');
 const OF_SYSTEM = { ...SYSTEM_FIELDS, ...FIELD_GROUPS.promises };
 
 /** The options that the examples use. */
@@ -83,10 +84,7 @@ describe("the manual's examples of an adapter's fields", () => {
   });
 
   it('have at most 15 lines in the first tutorial', () => {
-    const [source = ''] = matches(
-      chapters.find(({ names }) => names.includes('guide'))?.text ?? '',
-      /```ts\n(.*?)\n```/gs,
-    );
+    const [source = ''] = matches(textOf('guide'), /```ts\n(.*?)\n```/gs);
     expect(source).toContain('defineSystem');
     expect(source.split('\n').length).toBeLessThanOrEqual(15);
   });
