@@ -65,13 +65,13 @@ export function withTables(page: string, tables: ReadonlyMap<string, string>): s
   );
 }
 
-/** All Markdown files but the changelog, by their paths from the top. */
+/** All Markdown files, by their paths from the top. */
 export function manualPages(): string[] {
   const folders = ['src', 'spec', 'workloads', 'nemeses', 'test', 'docker'];
   const below = folders.flatMap((folder) =>
     readdirSync(new URL(folder, TOP), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
   );
-  return ['README.md', 'results/README.md', ...below.filter((path) => path.endsWith('.md')).sort()];
+  return ['README.md', 'CHANGELOG.md', 'results/README.md', ...below.filter((path) => path.endsWith('.md')).sort()];
 }
 
 function listing(what: string, entries: Iterable<readonly [name: string, description: string]>): string {
