@@ -316,8 +316,9 @@ function titleOfLine({ node, timeUs, reason, complaint = [] }: CrashEvent): stri
 }
 
 function describeFault({ inject: { nemesis, fault, at }, fromUs, toUs }: FaultSpan): string {
-  const name = stopsGracefully(fault) ? 'graceful stop' : fault.kind;
+  const name = stopsGracefully(fault) ? 'graceful stop' : fault.kind === 'power' ? 'power failure' : fault.kind;
+  const origin = nemesis === fault.kind ? '' : ` (nemesis ${nemesis})`;
   const where = 'nodes' in fault ? ` of ${fault.nodes.join(', ')}` : '';
   const until = toUs === Number.POSITIVE_INFINITY ? ' on' : ` to ${showTime(toUs)}`;
-  return `${name}${where} by ${nemesis}${entryPhrase(at)} from ${showTime(fromUs)}${until}`;
+  return `${name}${where}${origin}${entryPhrase(at)} from ${showTime(fromUs)}${until}`;
 }

@@ -162,7 +162,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: 'list',
     group: GROUPS.setUp,
     summary: 'show systems, workloads, nemeses, scenarios and backends',
-    description: 'show systems, workloads and nemeses with their options, and what each backend supports',
+    description: 'name the systems, workloads, nemeses, scenarios and backends, or describe all of one kind',
     load: async () => (await import('./commands/list.js')).addListCommand,
   },
   {

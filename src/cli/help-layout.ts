@@ -85,7 +85,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
   },
   build: { examples: ['build go ./cmd/server'] },
   'build go': { common: ['out'], examples: ['build go ./cmd/server --out server.wasm'] },
-  list: { examples: ['list'] },
+  list: { common: ['verbose'], examples: ['list', 'list nemeses'] },
   doctor: { common: ['backend', 'nodes'], examples: ['doctor', 'doctor etcd --backend sim'] },
   clean: { common: ['results', 'keep', 'images'], examples: ['clean', 'clean --results --keep 20'] },
 };

@@ -26,7 +26,7 @@ import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
 import { CampaignSummary } from './output/campaign-summary.js';
 import { describeEstimate } from './output/describe-estimate.js';
-import { printCampaign } from './output/print-campaign.js';
+import { printAmendment, printCampaign } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
 import { reportLine, shrinkCommand } from './output/run-commands.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
@@ -63,9 +63,11 @@ export async function performCampaign(
   const { budgetMs, failFast, jobs, kept: keptLimits } = limitsOf(flags, earlier);
   const bugs =
     system === undefined ? undefined : await bugsOf(flags, catalogue.systems.get(system) ?? { name: system }, earlier);
-  const summary = new CampaignSummary(session, (campaign) =>
-    printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
-  );
+  const summary = new CampaignSummary(session, {
+    summary: (campaign) =>
+      printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
+    amendment: (campaign) => printAmendment(campaign, session),
+  });
   const conclude = (campaign: StoredCampaign): void => {
     session.exitCode = exitCodeOfCampaign(campaign.record, campaign.error);
     summary.print(campaign);
@@ -82,9 +84,8 @@ export async function performCampaign(
       told.push(failure);
       tell(
         `${verdictWord('invalid')}: ${nameOf(failure)} ${where}`,
-        // The summary tells the circumstances.
-        `  ${splitHeadline(headline).headline}`,
-        ...(steps.length > 0 ? [renderAbridgedStory(steps)] : []),
+        // A story ends with its violation. The summary tells the circumstances.
+        steps.length > 0 ? renderAbridgedStory(steps) : `  ${splitHeadline(headline).headline}`,
       );
     };
     let search: CampaignRecord | undefined;
@@ -148,7 +149,9 @@ export async function performCampaign(
           record.runs.find((each) => haveSameCause(each, run))?.runId !== runId
         )
           return;
-        const details = verdict === 'invalid' ? [`  ${headline}`, colours.dim(reportLine(results, runId))] : [];
+        // With `--fail-fast` the summary follows at once.
+        const details =
+          verdict === 'invalid' && !failFast ? [`  ${headline}`, colours.dim(reportLine(results, runId))] : [];
         tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${rewordForUsers(title)}`, ...details);
       },
     });

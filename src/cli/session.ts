@@ -21,6 +21,8 @@ export class Session {
   folder = process.cwd();
   private readonly abort = new AbortController();
   private readonly noted = new Set<string>();
+  /** Whether the verdict of a run lists every check. */
+  verbose = false;
   /** Whether anything has been printed to stderr. */
   hasNoted = false;
   /** When an earlier step of the command last wrote a progress line, on the clock `Date.now`. */

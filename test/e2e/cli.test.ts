@@ -122,7 +122,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
     [
       ['run', 'raft', '--mutant', 'fsync'],
       /cannot be "fsync"$/m,
-      /The closest are persist-ack-before-fsync, .*; `assay list`/,
+      /The closest are persist-ack-before-fsync, .*; `assay list --verbose`/,
     ],
     [['run', 'raft', '--backend', 'dcoker'], /--backend cannot be "dcoker"/, /Did you mean "docker"\?/],
     [['run', 'raft', '--workload', 'regster'], /there is no workload "regster"/, /Did you mean "register"\?/],
@@ -241,8 +241,20 @@ describe('the help of run and certify', () => {
 });
 
 describe('other commands', () => {
-  it('list shows systems, workloads and nemeses with their options, and the faults that a backend does not support', async () => {
-    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['list']);
+  it('list fits two screens, and a kind has the rest', async () => {
+    const list = (...words: string[]) => quickAssay(temporaryFolder(), ['list', ...words]);
+    const lines = (await list()).stdout.split('\n');
+    expect(lines.length).toBeLessThanOrEqual(48);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    expect(lines.join(' ')).toMatch(/^systems .* raft, .* register, .* partition, .* a-cut-off-leader, .* sim, /);
+    const { stdout } = await list('nemeses');
+    expect(stdout).toContain('majorities-ring');
+    expect(stdout).not.toContain('--reads');
+    expect(await list('nemisis')).toMatchObject({ exitCode: 254, stderr: expect.stringContaining('"nemeses"') });
+  });
+
+  it('list --verbose shows systems, workloads and nemeses with their options', async () => {
+    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['list', '--verbose']);
     for (const part of ['Systems', 'raft', '--reads', 'register', 'partition', 'majorities-ring', 'docker']) {
       expect(stdout).toContain(part);
     }

@@ -10,8 +10,8 @@ function command(text: string) {
   return quickAssay(folder, text.split(' '), { DOCKER_HOST: `unix://${folder}/no.sock` });
 }
 
-it('`assay list` shows each case', async () => {
-  const { stdout } = await command('list');
+it('`assay list cases` shows each case', async () => {
+  const { stdout } = await command('list cases');
   for (const { name, rule } of CONFORMANCE_CASES) expect(stdout).toMatch(`${name.padEnd(10)} ${rule}`);
 });
 

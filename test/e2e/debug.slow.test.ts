@@ -12,7 +12,7 @@ import { keeperRun, latestIn, staleRun } from './debug.setup.js';
 
 /** The arguments of the command that an output prints after `Debug:`. */
 function printedIn(stdout: string): string[] {
-  return /Debug: npx --no assay (.*)/.exec(stdout)?.[1]?.split(' ') ?? [];
+  return /npx --no assay (debug .*)/.exec(stdout)?.[1]?.split(' ') ?? [];
 }
 
 describe('assay debug', () => {

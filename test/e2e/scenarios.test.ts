@@ -15,7 +15,7 @@ it('a new scenario is listed, played by name, counted by a hunt, and replayed wi
     return stdout;
   };
   expect(await printed('new scenario mine')).toContain('assay run raft --scenario mine');
-  expect(await printed('list')).toMatch(
+  expect(await printed('list scenarios')).toMatch(
     /^Scenarios.*\n {2}mine +Cuts.*\n {4}needs successor\n {2}built in: .*a-cut-off-leader/m,
   );
 

@@ -49,7 +49,7 @@ it('a server with its own transport keeps its file, and a seed gives the same ev
   expect(first.events.log.match(/listening/g)?.length).toBeGreaterThan(1);
   for (let run = 1; run < sized(2, 20); run++)
     expect((await runIn(folder, `${flags} --seed 1`, assay)).events).toEqual(first.events);
-  expect((await runIn(folder, `${flags} --seed 1 --sync false`)).output).toMatch(/✗ linearizability +Not linearizable/);
+  expect((await runIn(folder, `${flags} --seed 1 --sync false`)).output).toMatch(/✗ Linearizability +broken/);
 });
 
 it("the stored schedule shows liferaft's stale read", async () => {

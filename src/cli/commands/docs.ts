@@ -3,31 +3,43 @@ import type { Command } from 'commander';
 import { packageFolder } from '../../backends/package-files.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { loadCatalogue } from '../../run/catalogue/catalogue.js';
 import { CONTENTS_TOPIC, findTopics, readManual, type Topic, topicName } from '../docs/manual.js';
 import { mutantTopics } from '../docs/mutants.js';
+import { pluginTopics, printedNameTopics } from '../docs/printed-names.js';
 import { protocolRuleTopics } from '../docs/protocol-rules.js';
 import { shortPath } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
-/** `assay docs [topic...]`: prints chapters of the manual, or the entries of checks, rules, mutants and words. */
+/** `assay docs [topic...]`: prints chapters of the manual, or the entry of any name that Assay prints. */
 export function addDocsCommand(program: Command, session: Session): void {
-  program.command('docs [topic...]').action((names: string[]) => {
+  program.command('docs [topic...]').action(async (names: string[]) => {
     const manual = readManual();
     if (manual.length === 0)
       throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
-    const topics = [...manual, ...protocolRuleTopics(), ...mutantTopics()];
+    const written = [...manual, ...protocolRuleTopics(), ...mutantTopics()];
+    const derived = printedNameTopics();
     // Several words may be one topic, such as "known failures".
     const whole = names.join(' ') || CONTENTS_TOPIC;
-    const asked = findTopics(topics, whole).length > 0 ? [whole] : names;
-    const found = asked.flatMap((name) => requireTopics(topics, name));
+    // Loading the plugins takes time, and runs the user's code.
+    if (lookUp(written, derived, whole).length === 0)
+      derived.push(...pluginTopics(await loadCatalogue(session.folder)));
+    const asked = lookUp(written, derived, whole).length > 0 ? [whole] : names;
+    const found = asked.flatMap((name) => requireTopics(written, derived, name));
     session.print(render([...new Set(found)]));
   });
 }
 
-function requireTopics(topics: readonly Topic[], name: string): Topic[] {
-  const found = findTopics(topics, name);
+/** A derived entry comes after the manual's own, and hides none of its former names. */
+function lookUp(written: readonly Topic[], derived: readonly Topic[], name: string): Topic[] {
+  const found = findTopics(written, name);
+  return found.some(({ kind }) => kind === 'chapter') ? found : [...found, ...findTopics(derived, name)];
+}
+
+function requireTopics(written: readonly Topic[], derived: readonly Topic[], name: string): Topic[] {
+  const found = lookUp(written, derived, name);
   if (found.length > 0) return found;
-  const all = new Set(topics.flatMap(({ names }) => names));
+  const all = new Set([...written, ...derived].flatMap(({ names }) => names));
   const similar = didYouMean(topicName(name), all).replace(/;.*/, '.');
   throw new AssayError(
     'unknown-name',

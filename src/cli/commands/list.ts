@@ -1,40 +1,126 @@
 import type { Command } from 'commander';
 import { scenarioArgument } from '../../campaign/drawing/one-scenario.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { colours } from '../../results/report/terminal-colours.js';
+import { hangingIndent, namesWithin, wrap } from '../../results/report/wrap.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { formatOption, formatValue, MAX_INLINE_CHOICES, type OptionDescription } from '../describe-options.js';
 import { EXIT } from '../exit-codes.js';
 import { type NemesisSupport, type PluginEntry, type PluginInventory, takeInventory } from '../inventory.js';
 import { loadPlugins } from '../load-plugins.js';
+import { COLUMNS } from '../output/screen.js';
 import type { Session } from '../session.js';
 
-/** `assay list`: systems, workloads, nemeses, scenarios and backends, with their options and what works together. */
+interface Kind {
+  /** What such things are for, and how to choose one. */
+  readonly use: string;
+  names(inventory: PluginInventory): readonly string[];
+  details(inventory: PluginInventory): string[];
+}
+
+const namesOf = (entries: readonly { readonly name: string }[]): string[] => entries.map(({ name }) => name);
+
+const KINDS: Readonly<Record<string, Kind>> = {
+  systems: {
+    use: 'what Assay can test: `assay hunt NAME`',
+    names: ({ systems }) => namesOf(systems),
+    details: systemLines,
+  },
+  workloads: {
+    use: 'what the clients do: `--workload NAME`',
+    names: ({ workloads }) => namesOf(workloads),
+    details: workloadLines,
+  },
+  nemeses: {
+    use: 'which faults to inject: `--nemesis NAME`',
+    names: ({ nemeses }) => namesOf(nemeses),
+    details: nemesisLines,
+  },
+  scenarios: {
+    use: 'scripts of faults: `assay run SYSTEM --scenario NAME`',
+    names: ({ scenarios, builtInScenarios }) => [
+      ...new Set([...namesOf(scenarios), ...builtInScenarios.map(scenarioArgument)]),
+    ],
+    details: scenarioLines,
+  },
+  cases: {
+    use: 'the conformance suite for Raft: `--scenario conformance`',
+    names: ({ cases }) => namesOf(cases),
+    details: caseLines,
+  },
+  backends: {
+    use: 'where the cluster runs: `--backend NAME`',
+    names: ({ backends }) => backends.map(({ name, usable }) => (usable ? name : `${name} (not usable here)`)),
+    details: backendLines,
+  },
+};
+
+/** The overview has at most so many lines of names for a kind, which keeps it within two screens. */
+const MOST_LINES_OF_NAMES = 5;
+
+/** `assay list [kind]`: the names of systems, workloads, nemeses, scenarios and backends, or all about one kind. */
 export function addListCommand(program: Command, session: Session): void {
   program
     .command('list')
-    .option('--json', 'print the list as JSON')
-    .action(async () => {
-      const catalogue = await loadPlugins(session);
-      const inventory = await takeInventory(catalogue);
-      session.print(renderInventory(inventory));
+    .argument('[kind]', `what to show in detail: ${Object.keys(KINDS).join(', ')}`)
+    .option('--verbose', 'show all kinds in detail')
+    .option('--json', 'print all kinds in detail, as JSON')
+    .action(async (name: string | undefined, { verbose }: { readonly verbose?: boolean }) => {
+      const kinds = name === undefined ? Object.values(KINDS) : [kindNamed(name)];
+      const inventory = await takeInventory(await loadPlugins(session));
+      const details = () => [...kinds.flatMap((kind) => [...kind.details(inventory), '']), DURATION_HELP];
+      session.print((name !== undefined || verbose ? details() : overview(inventory)).join('\n'));
       session.printJson(inventory);
       // A broken plugin makes the list incomplete, so the command fails.
       if (inventory.broken.length > 0) session.exitCode = EXIT.badArguments;
     });
 }
 
-function renderInventory(inventory: PluginInventory): string {
-  const { backends, systems, workloads, nemeses, scheduleOptions } = inventory;
-  const lines: string[] = [colours.bold('Systems')];
-  for (const system of systems) {
-    lines.push(heading(system));
-    lines.push(...optionLines(system.options, (option) => `--${flagName(option.name)} ${formatValue(option)}`));
-    for (const [backend, reason] of Object.entries(system.excludedFrom))
-      lines.push(`    does not run in ${backend}: ${reason}`);
+/** Also takes the singular. @throws AssayError `bad-argument` */
+function kindNamed(name: string): Kind {
+  const plural = name === 'nemesis' ? 'nemeses' : name.replace(/s?$/, 's');
+  const [, kind] = Object.entries(KINDS).find(([each]) => each === plural) ?? [];
+  if (kind) return kind;
+  throw new AssayError('bad-argument', `\`assay list\` has no kind "${name}"`, didYouMean(name, Object.keys(KINDS)));
+}
+
+function overview(inventory: PluginInventory): string[] {
+  return [
+    ...Object.entries(KINDS).flatMap(([kind, { use, names }]) => [
+      `${colours.bold(kind)} (${names(inventory).length}), ${use}`,
+      nameLines(names(inventory)),
+      '',
+    ]),
+    wrap(
+      '`assay list KIND`, such as `assay list nemeses`, describes each of a kind, with its options and what each backend supports. `assay docs NAME` explains one.',
+      COLUMNS,
+    ),
+  ];
+}
+
+function nameLines(names: readonly string[]): string {
+  for (let room = MOST_LINES_OF_NAMES * COLUMNS; ; room -= COLUMNS / 4) {
+    const lines = hangingIndent('  ', namesWithin(names, room), COLUMNS);
+    if (lines.split('\n').length <= MOST_LINES_OF_NAMES || room <= COLUMNS) return lines;
   }
-  lines.push('', colours.bold('Workloads'));
+}
+
+function systemLines({ systems }: PluginInventory): string[] {
+  return [
+    colours.bold('Systems'),
+    ...systems.flatMap((system) => [
+      heading(system),
+      ...optionLines(system.options, (option) => `--${flagName(option.name)} ${formatValue(option)}`),
+      ...Object.entries(system.excludedFrom).map(([backend, reason]) => `    does not run in ${backend}: ${reason}`),
+    ]),
+  ];
+}
+
+function workloadLines({ workloads, systems }: PluginInventory): string[] {
+  const lines = [colours.bold('Workloads')];
   for (const workload of workloads) {
     lines.push(heading(workload));
     lines.push(...optionLines(workload.options, formatOption));
@@ -46,32 +132,27 @@ function renderInventory(inventory: PluginInventory): string {
     if (ownWorkloads.length > 0) lines.push('', colours.bold(`Workloads of ${name}`));
     for (const workload of ownWorkloads) lines.push(heading(workload), ...optionLines(workload.options, formatOption));
   }
-  lines.push(
-    '',
+  return lines;
+}
+
+function nemesisLines({ nemeses, scheduleOptions, backends }: PluginInventory): string[] {
+  return [
     `${colours.bold('Nemeses')}, which all have these options:`,
     ...optionLines(scheduleOptions, formatOption),
-  );
-  for (const nemesis of nemeses) {
-    lines.push(heading(nemesis));
-    lines.push(...optionLines(nemesis.options, formatOption));
-    for (const { name } of backends) {
-      lines.push(
-        ...supportLines(
+    ...nemeses.flatMap((nemesis) => [
+      heading(nemesis),
+      ...optionLines(nemesis.options, formatOption),
+      ...backends.flatMap(({ name }) =>
+        supportLines(
           name,
           nemesis.support.filter(({ backend }) => backend === name),
         ),
-      );
-    }
-  }
-  lines.push('', ...scenarioLines(inventory), '', colours.bold('Backends'));
-  for (const { name, usable, reason, wayOut } of backends) {
-    lines.push(`  ${colours.cyan(name.padEnd(10))} ${usable ? 'usable here' : `${reason}. ${wayOut}`}`);
-  }
-  lines.push('', DURATION_HELP);
-  return lines.join('\n');
+      ),
+    ]),
+  ];
 }
 
-function scenarioLines({ scenarios, builtInScenarios, cases }: PluginInventory): string[] {
+function scenarioLines({ scenarios, builtInScenarios }: PluginInventory): string[] {
   const builtIn = `built in: ${builtInScenarios.map(scenarioArgument).join(', ')}`;
   return [
     `${colours.bold('Scenarios')}, for \`assay run SYSTEM --scenario NAME\`:`,
@@ -80,9 +161,23 @@ function scenarioLines({ scenarios, builtInScenarios, cases }: PluginInventory):
       ...(each.needs.length > 0 ? [`    needs ${each.needs.join(', ')}`] : []),
     ]),
     ...(builtIn.match(/\S.{0,110}(?= |$)/g) ?? []).map((line, index) => `${index === 0 ? '  ' : '    '}${line}`),
-    '',
+  ];
+}
+
+function caseLines({ cases }: PluginInventory): string[] {
+  return [
     `${colours.bold('Cases')} of the conformance suite, for \`--scenario NAME\`; \`--scenario conformance\` plays all:`,
     ...cases.map(({ name, rule, section }) => heading({ name, description: `${rule} (${section})` })),
+  ];
+}
+
+function backendLines({ backends }: PluginInventory): string[] {
+  return [
+    colours.bold('Backends'),
+    ...backends.map(
+      ({ name, usable, reason, wayOut }) =>
+        `  ${colours.cyan(name.padEnd(10))} ${usable ? 'usable here' : `${reason}. ${wayOut}`}`,
+    ),
   ];
 }
 

@@ -20,6 +20,7 @@ interface ReportFlags {
   readonly junit?: string;
   readonly around?: number;
   readonly results: string;
+  readonly verbose?: boolean;
 }
 
 /** `assay report <run>`: prints the verdict of a recorded run and writes its report again. */
@@ -29,8 +30,10 @@ export function addReportCommand(program: Command, session: Session): void {
     .option('--junit <file>', 'also write JUnit XML to this file')
     .addOption(durationFlag('around', 'also show all operations, messages and logs around this time, such as 12.5s'))
     .addOption(resultsFlag())
+    .option('--verbose', 'also print the summary of every check')
     .option('--json', "print the run's record as JSON")
     .action(async (run: string, flags: ReportFlags) => {
+      session.verbose = flags.verbose === true;
       const store = new ResultsStore(flags.results);
       const folder = openRun(store, run);
       const record = await folder.readRecord();

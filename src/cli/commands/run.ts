@@ -56,6 +56,7 @@ interface RunFlags extends LoadFlags {
   readonly seed?: number;
   readonly turnOff?: string;
   readonly results: string;
+  readonly verbose?: boolean;
 }
 
 /** `assay run <system>`: one run, from its options to a verdict and a report. */
@@ -138,13 +139,12 @@ export function addRunCommand(program: Command, session: Session): void {
       'turn off newer defaults, to repeat a run of an older Assay version; `assay replay` prints the names to pass',
     )
     .addOption(resultsFlag())
+    .option('--verbose', 'also print the summary of every check')
     .option('--json', "print the run's record as JSON")
     .addHelpOption(new Option('-h, --help', 'show this help'))
-    .addHelpText(
-      'after',
-      `\n${DURATION_HELP}\n\`assay list\` shows scenarios, and workloads and nemeses with their options.`,
-    )
+    .addHelpText('after', `\n${DURATION_HELP}\n\`assay list nemeses\` and \`assay list workloads\` show their options.`)
     .action(async (systemName: string, flags: RunFlags) => {
+      session.verbose = flags.verbose === true;
       const catalogue = await loadPlugins(session);
       const given = runOptions(systemName, flags, command, catalogue);
       const store = new ResultsStore(flags.results);

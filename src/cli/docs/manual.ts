@@ -21,8 +21,8 @@ export const CONTENTS_TOPIC = 'contents';
 const SECTIONS = [/^## (.+)\n[\s\S]*?(?=^## |(?![\s\S]))/gm, /^### (.+)\n[\s\S]*?(?=^###? |(?![\s\S]))/gm];
 /** An item of a list that defines names: "- `stale-read`: …" or "- **seed**: …". */
 const ITEM = /^- ((?:(?:`[^`]+`|\*\*[^*]+\*\*)(?:, )?)+):.*(?:\n {2}.*)*/gm;
-/** A row of a table that begins with a name. */
-const ROW = /^\| (`\w[^`]*`) \|.*/gm;
+/** A row of a table that begins with one name or several. */
+const ROW = /^\| ((?:`\w[^`]*`(?:, )?)+) \|.*/gm;
 /** A name that a sentence defines in passing: "no id is returned twice (`repeated-id`)". */
 const ASIDE = /\(`([\w-]+)`\)/g;
 

@@ -231,7 +231,8 @@ const PLACEHOLDERS: Readonly<Record<OptionDescription['type'], string>> = {
 };
 
 function explain({ description = '', choices, default: defaultValue }: OptionDescription): string {
-  const listed = choices && choices.length <= MAX_INLINE_CHOICES ? choices.join(', ') : '`assay list` shows them';
+  const listed =
+    choices && choices.length <= MAX_INLINE_CHOICES ? choices.join(', ') : '`assay list systems` shows them';
   const remarks = [...(choices ? [listed] : []), ...(defaultValue === undefined ? [] : [`default: ${defaultValue}`])];
   return remarks.length > 0 ? `${description} (${remarks.join('; ')})`.trim() : description;
 }

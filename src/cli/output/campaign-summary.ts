@@ -7,14 +7,14 @@ const PATIENCE_MS = 1500;
 
 const POLL_MS = 100;
 
-/** Prints a campaign's summary at its end. After Ctrl-C it does so earlier, if the last runs are slow to end. */
+/** Prints a campaign's summary once, at its end. After Ctrl-C it does so earlier, if the last runs are slow to end. */
 export class CampaignSummary {
   private printed: string | undefined;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly session: Pick<Session, 'signal' | 'note' | 'noteBesideProgress'>,
-    private readonly write: (campaign: StoredCampaign) => void,
+    private readonly session: Pick<Session, 'signal' | 'noteBesideProgress'>,
+    private readonly write: Readonly<Record<'summary' | 'amendment', (campaign: StoredCampaign) => void>>,
   ) {}
 
   /** Watches for Ctrl-C until {@link stop} is called. */
@@ -35,7 +35,7 @@ export class CampaignSummary {
     clearInterval(this.timer);
   }
 
-  /** Prints nothing if an earlier summary had the same verdict, and named the same runs for its violations. */
+  /** After an earlier summary, it prints only an amendment, and only if the verdict or the runs with violations differ. */
   print(campaign: StoredCampaign): void {
     const { runs, failures = [] } = campaign.record;
     const gist = JSON.stringify([
@@ -45,8 +45,7 @@ export class CampaignSummary {
       failures.map(({ smallest, story, unstored }) => [smallest?.runId, story?.runId, unstored]),
     ]);
     if (gist === this.printed) return;
-    if (this.printed !== undefined) this.session.note('\nThe last runs have changed the result.');
+    this.write[this.printed === undefined ? 'summary' : 'amendment'](campaign);
     this.printed = gist;
-    this.write(campaign);
   }
 }

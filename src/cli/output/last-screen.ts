@@ -1,13 +1,12 @@
 // The summary of a valid campaign: what holds, and what the user should act on. `--verbose` and the report have the rest.
 
-import { stripVTControlCharacters } from 'node:util';
 import { count, grouped } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { suiteOf } from '../../results/properties/cases.js';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { renderProperties } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
-import { clippedLines, wrap } from '../../results/report/wrap.js';
+import { wrap, wrapNote } from '../../results/report/wrap.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { warningOf } from '../../results/verdict/marks.js';
@@ -16,8 +15,7 @@ import { confirmedFaultsOf, describeFaultsTested } from '../../results/words/des
 import { joinByReason } from '../../results/words/describe-left-out.js';
 import { describeSetAside, describeUnavailable, describeWhere } from '../../results/words/describe-result.js';
 import { describeSuite } from '../../results/words/describe-suite.js';
-
-export const SCREEN = { lines: 24, columns: 80 } as const;
+import { COLUMNS, fitted, heightOf, MOST_LINES } from './screen.js';
 
 /** Notes leave the table this many lines, which are ten rows and two for all others, unless they then get too few. */
 const FEWEST_LINES = { table: 12, notes: 3 } as const;
@@ -38,34 +36,43 @@ export interface ScreenParts {
   readonly closing: readonly string[];
 }
 
-/** The lines of the screen. Notes share the room that the table leaves, and are cut or counted if it runs out. */
+/** The lines of the screen. Notes share the room that the table leaves, and are counted if it runs out. */
 export function lastScreen(record: CampaignRecord, parts: ScreenParts): string[] {
   const { opening, news, closing } = parts;
   const setAside = describeSetAside(record);
   const suite = describeSuite(suiteOf(record));
   const facts = [
-    describeFaultsTested(confirmedFaultsOf(record), SCREEN.columns),
-    ...(suite ? wrap(suite, SCREEN.columns).split('\n') : []),
+    describeFaultsTested(confirmedFaultsOf(record), COLUMNS),
+    ...(suite ? wrap(suite, COLUMNS).split('\n') : []),
     `Tested ${describeWhere(record.backends)}. The report has the limits.`,
-    ...(setAside ? wrap(setAside, SCREEN.columns).split('\n') : []),
+    ...(setAside ? wrap(setAside, COLUMNS).split('\n') : []),
   ];
   const rows = propertiesOfCampaign(record);
-  const room = SCREEN.lines - heightOf([...opening, '', '', ...facts, ...news, ...closing]);
-  const table = (mostLines: number) => renderProperties(rows, { columns: SCREEN.columns }, Math.max(1, mostLines));
+  const room = MOST_LINES.valid - heightOf([...opening, '', '', ...facts, ...news, ...closing]);
+  const table = (mostLines: number) => renderProperties(rows, { columns: COLUMNS }, Math.max(1, mostLines));
   const warnings = warningsOf(record);
+  const noteOf = (text: string): Note => ({ text });
+  const pressing = [...parts.urgent.map(noteOf), ...warnings];
   // The table folds further rather than hide an urgent note or a warning. One more line counts the other notes.
-  const needed = Math.min(MOST_URGENT_LINES, parts.urgent.length + warnings.length + 1);
+  const needed = Math.min(MOST_URGENT_LINES, heightOf(pressing.map(({ text }) => wrapNote(text, COLUMNS))) + 1);
   const notes = noteLines(
-    [...parts.urgent, ...warnings, ...notTestedOf(record, parts), ...parts.notes],
-    Math.max(needed, room - Math.min(FEWEST_LINES.table, table(room).length)),
+    [...pressing, ...[...notTestedOf(record, parts), ...parts.notes].map(noteOf)],
+    Math.max(needed, FEWEST_LINES.notes, room - Math.min(FEWEST_LINES.table, table(room).length)),
   );
   return [...opening, '', ...table(room - notes.length), '', ...facts, ...news, ...notes, ...closing];
 }
 
-function warningsOf(record: CampaignRecord): string[] {
-  return caveatRows(caveatsOf(record)).warnings.map(
-    ({ checker, runs, example }) => `warning: ${checker}, in ${count(runs, 'run')}: ${warningOf(example.summary)}`,
-  );
+interface Note {
+  readonly text: string;
+  /** What is shown if the text does not fit. */
+  readonly brief?: string;
+}
+
+function warningsOf(record: CampaignRecord): Note[] {
+  return caveatRows(caveatsOf(record)).warnings.map(({ checker, runs, example }) => {
+    const head = `warning: ${checker}, in ${count(runs, 'run')}`;
+    return { text: `${head}: ${warningOf(example.summary)}`, brief: `${head}. The report has the reason.` };
+  });
 }
 
 function notTestedOf(record: CampaignRecord, { untested }: ScreenParts): string[] {
@@ -75,23 +82,19 @@ function notTestedOf(record: CampaignRecord, { untested }: ScreenParts): string[
   return leftOut.map((text) => `Not tested: ${text}`);
 }
 
-/** Each note gets up to three lines. If even one each is too many, the last line counts those that have none. */
-function noteLines(notes: readonly string[], room: number): string[] {
-  const linesOf = (note: string, most: number) => clippedLines('  ', note, SCREEN.columns, most);
-  const most = Math.max(FEWEST_LINES.notes, room);
-  const shown = notes.length > most ? notes.slice(0, most - 1) : notes;
-  let spare = most - shown.length - (shown.length < notes.length ? 1 : 0);
-  const lines = shown.flatMap((note) => {
-    const [first = '', ...rest] = linesOf(note, 1 + Math.max(0, Math.min(2, spare)));
-    spare -= rest.length;
-    return [first.slice(2).replace(/^warning/, colours.yellow), ...rest];
+/** No note is cut: it is shown whole, in its brief form, or counted in the last line. Brief forms get room first. */
+function noteLines(notes: readonly Note[], room: number): string[] {
+  const forms = notes.map(({ text, brief }) => ({ whole: { text }, brief: brief && { text: brief } }));
+  const pressing = forms.slice(0, forms.findLastIndex(({ brief }) => brief) + 1);
+  const parts = new Set([...pressing.map(({ whole, brief }) => brief || whole), ...forms.map(({ whole }) => whole)]);
+  return fitted([...parts], room, (shown) => {
+    const told = forms.flatMap(({ whole, brief }) => [whole, brief].find((form) => form && shown.has(form)) || []);
+    const lines = told.flatMap(({ text }) =>
+      wrapNote(text, COLUMNS)
+        .replace(/^warning/, colours.yellow)
+        .split('\n'),
+    );
+    const more = notes.length - told.length;
+    return more > 0 ? [...lines, `… and ${grouped(more)} more, which the report and --verbose show.`] : lines;
   });
-  const more = notes.length - shown.length;
-  return more > 0 ? [...lines, `… and ${grouped(more)} more, which the report and --verbose show.`] : lines;
-}
-
-/** How many lines of the screen these take, if the terminal breaks the long ones. */
-function heightOf(texts: readonly string[]): number {
-  const lines = texts.flatMap((text) => stripVTControlCharacters(text).split('\n'));
-  return lines.reduce((sum, { length }) => sum + Math.max(1, Math.ceil(length / SCREEN.columns)), 0);
 }

@@ -1,27 +1,33 @@
 import { traitsByName } from '../../core/contracts/traits.js';
 import { unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { colours } from '../../results/report/terminal-colours.js';
+import { wrapNote } from '../../results/report/wrap.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { REPLAY_ADVICE } from '../../results/verdict/judge.js';
 import { verdictForCi } from '../../results/verdict/known.js';
-import { byCause } from '../../results/verdict/occurrences.js';
 import { tallyOf } from '../../results/verdict/tally.js';
 import { systemArguments } from '../../run/record/replay-command.js';
 import { debugCommand, pathArgument, runArgumentOf, shrinkCommand } from './run-commands.js';
+import { COLUMNS } from './screen.js';
+import { failedCausesOf, isReplayable, mostFrequentFirst } from './violations.js';
 
 type Step = readonly [advice: string, command?: string | undefined];
 
 const READ_REPORT: Step = ['Open the report for the details.'];
 
 /**
- * The last lines of a hunt: the one thing that its user should do now.
+ * The last lines of a hunt, or of an invalid certification: the one thing that its user should do now.
  *
  * @param resume the command that continues the hunt
  */
 export function nextStepLines(record: CampaignRecord, results: string, resume: string | undefined): string[] {
   const [advice, command] = nextStep(record, results, resume);
-  return ['', `${colours.bold('Next:')} ${advice}`, ...(command ? [`  ${command}`] : [])];
+  return [
+    '',
+    wrapNote(`Next: ${advice}`, COLUMNS).replace('Next:', colours.bold),
+    ...(command ? [`  ${command}`] : []),
+  ];
 }
 
 function nextStep(record: CampaignRecord, results: string, resume: string | undefined): Step {
@@ -40,19 +46,35 @@ function afterViolation(record: CampaignRecord, results: string): Step {
     const bug = record.bugs.news.find(({ verdict, replay }) => verdict === 'invalid' && replay);
     return bug ? [`Fix ${bug.name}, and then replay the bug to check your fix.`, bug.replay] : READ_REPORT;
   }
-  const failure = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs)[0]?.failure;
+  const failure = mostFrequentFirst(record)[0]?.failure;
   const runId = (failure?.story ?? failure?.smallest)?.runId;
-  if (!failure || !runId) return READ_REPORT;
-  const [name, run] = [nameOf(failure), runArgumentOf(results, runId)];
+  if (!failure) return afterFailedRun(record, results);
+  if (!runId) return READ_REPORT;
+  const [name, run] = [briefName(nameOf(failure)), runArgumentOf(results, runId)];
   const shrink = `Shrink ${name} to a few faults and operations.`;
   // A program that behaves differently in each replay can be neither shrunk nor stopped at its violation.
   if (!failure.divergence) {
     if (runId === failure.smallest?.runId) return [shrink, shrinkCommand(failure, results, runId)];
     if (failure.story?.isWhole && failure.story.isUnfinished) return [shrink, `npx --no assay shrink ${run}`];
-    if (record.backends.every((backend) => traitsByName(backend).replayable))
+    if (isReplayable(record))
       return [`Inspect the nodes at the moment of the violation (${name}).`, debugCommand(failure, results, runId)];
   }
   return [`Replay the run, to see whether ${name} occurs again.`, `npx --no assay replay ${run}`];
+}
+
+/** A certification shrinks nothing by itself. */
+function afterFailedRun(record: CampaignRecord, results: string): Step {
+  const [cause] = failedCausesOf(record);
+  if (!cause) return READ_REPORT;
+  const [name, run] = [briefName(cause.name), runArgumentOf(results, cause.shortest.runId)];
+  return traitsByName(cause.shortest.backend).replayable
+    ? [`Shrink ${name} to a few faults and operations.`, `npx --no assay shrink ${run}`]
+    : [`Replay the run, to see whether ${name} occurs again.`, `npx --no assay replay ${run}`];
+}
+
+/** The name of a crash may have its whole message, which stands above already. */
+function briefName(name: string): string {
+  return name.length <= COLUMNS / 2 ? name : 'the first failure';
 }
 
 /** Undefined if the hunt only needs to go on. */

@@ -16,10 +16,16 @@ import {
   staysFixed,
 } from '../../results/words/describe-bugs.js';
 import { debugLine, pathArgument, reportLine } from './run-commands.js';
-
-type Line = string | false | undefined;
+import type { Line } from './screen.js';
 
 const MOST_ACCEPTED = 2;
+
+/** A line for each bug that does not fail the campaign, but for those that were fixed before. */
+export function otherBugLines(bugs: BugsState): string[] {
+  return shownBugs(bugs)
+    .filter((news) => news.verdict !== 'invalid' && !staysFixed(news, bugs))
+    .map((news) => `${describeState(news)}: ${news.name}`);
+}
 
 /**
  * A paragraph for each bug, but for those that were fixed before. Only a new or returned bug gets its story.

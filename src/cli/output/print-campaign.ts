@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { briefScopeLines, certifiedScopeOf, testedScopeLines } from '../../campaign/certificate/describe-options.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
@@ -20,16 +20,10 @@ import { suiteOf } from '../../results/properties/cases.js';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { isCertification } from '../../results/report/campaign/kind.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
-import {
-  MOST_PROPERTY_LINES,
-  renderAbridgedStory,
-  renderHeadline,
-  renderProperties,
-  renderStory,
-} from '../../results/report/terminal.js';
+import { renderAbridgedStory, renderHeadline, renderProperties, renderStory } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
-import { wrap } from '../../results/report/wrap.js';
+import { namesWithin, wrap, wrapNote } from '../../results/report/wrap.js';
 import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
@@ -40,7 +34,6 @@ import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { nameOf } from '../../results/verdict/failure.js';
-import { describeRecurrence, NOT_REPRODUCED_NOTE } from '../../results/verdict/findings.js';
 import {
   describeKnown,
   describeKnownRuns,
@@ -54,7 +47,6 @@ import { byCause, type CountedFailure } from '../../results/verdict/occurrences.
 import { describeReadings } from '../../results/verdict/read-messages.js';
 import { byVerdict, countRuns, describeStop, describeUnknown, tallyOf } from '../../results/verdict/tally.js';
 import {
-  describeAlsoFound,
   describeAvoided,
   describeGivenUp,
   describeSymptom,
@@ -64,7 +56,7 @@ import {
   describeAssertions,
   describeGaps as describeUntestedAssertions,
 } from '../../results/words/describe-assertions.js';
-import { describeBugChanges } from '../../results/words/describe-bugs.js';
+import { describeBugChanges, describeUnexplained } from '../../results/words/describe-bugs.js';
 import {
   caveatRows,
   describeExpected,
@@ -91,25 +83,29 @@ import { describeBackends, describeTested } from '../../results/words/describe-t
 import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
 import { withoutNpxDownload } from '../../results/words/stored-command.js';
 import { isOfferAdvice } from '../../run/plan/offers.js';
-import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
+import { ownFlagName } from '../../run/record/replay-command.js';
 import { docsHintForCheckers } from '../docs/hints.js';
 import type { Session } from '../session.js';
-import { lastScreen, SCREEN } from './last-screen.js';
+import { invalidScreen } from './invalid-screen.js';
+import { lastScreen } from './last-screen.js';
 import { nextStepLines } from './next-step.js';
-import { bugLines } from './print-bugs.js';
+import { bugLines, otherBugLines } from './print-bugs.js';
 import { shortPath, verdictWord } from './print-checks.js';
 import {
   debugCommand,
   debugLine,
+  fromHere,
   isDefaultResultsFolder,
   pathArgument,
   reportLine,
   runArgumentOf,
   shrinkCommand,
 } from './run-commands.js';
+import { COLUMNS, type Line, texts } from './screen.js';
+import { describeFrequency, failureNotes, isReplayable, mostFrequentFirst, violationsOf } from './violations.js';
 
 /** The most causes, failures and changed functions of a kind that the terminal shows, so that everything fits on about one screen. */
-const MOST = { causes: 4, failures: 6, functions: 5 } as const;
+const MOST = { causes: 4, failures: 6, functions: 5, propertyLines: 12 } as const;
 
 interface Style {
   /**
@@ -127,8 +123,6 @@ interface Place {
   /** Whether one next step replaces the list of further commands. */
   readonly isBrief: boolean;
 }
-
-type Line = string | false | undefined;
 
 /** Prints the verdict of a campaign, one count of its runs, what the user should act on, and where the report is. */
 export function printCampaign({ record, folder }: StoredCampaign, session: Session, style: Style = {}): void {
@@ -195,24 +189,35 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   );
   const word = hasTestedLittle(record) ? colours.yellow(verdict) : verdictWord(verdict);
   const label = `${colours.bold(verdict === record.verdict ? word : `${word} except for known failures`)}:${hasTestedLittle(record) ? ` ${LITTLE_TESTED},` : ''}`;
+  const stopped =
+    !record.finished &&
+    `Stopped ${describeStop(record)}. The results are kept.${isCertification(record) ? ' No certificate was written.' : ''}`;
+  const result = `${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`;
+  const ownPlugins = (['workload', 'nemesis', 'scenario'] as const).map((kind) => ownPluginsLine(kind, record, system));
+  const usersPlugins = record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`;
+  const acceptance =
+    existsSync(offer) &&
+    `To accept these violations as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`;
+  const isResult = record.proof !== undefined || record.exploration !== undefined;
+  const hasFindings = existsSync(page) && caveatRows(caveatsOf(record)).marked.length > 0;
+  const review = hasFindings && pathLine('Findings', `${shortPath(page)}#findings`);
   const pages = [
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(certificate) && pathLine('Certificate', shortPath(certificate)),
   ];
   if (verdict === 'valid' && !verbose && record.properties) {
-    const isResult = record.proof !== undefined || record.exploration !== undefined;
     print(
       lastScreen(record, {
         opening: texts([changed, ...headlineLines(label, passedOf(record))]),
         news: texts([
-          ...((isResult && evidence && wrap(evidence.summary, SCREEN.columns).split('\n')) || []),
+          ...((isResult && evidence && wrap(evidence.summary, COLUMNS).split('\n')) || []),
           ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
           changes,
-          ...wrap(describeAllNights(record) ?? '', SCREEN.columns).split('\n'),
-          ...changedCode.flatMap((line) => wrap(line, SCREEN.columns).split('\n')),
+          ...wrap(describeAllNights(record) ?? '', COLUMNS).split('\n'),
+          ...changedCode.flatMap((line) => wrap(line, COLUMNS).split('\n')),
         ]),
         urgent: texts([
-          !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+          stopped,
           describeChangedProgram(record.hunt?.changedAfter),
           describeUnplayedScenarios(record),
           describeMemoryWarning(record),
@@ -227,12 +232,11 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...knownLines,
           ...describeSituations(record, false),
           describeLimits(record),
-          ownPluginsLine('workload', record, system),
-          ownPluginsLine('nemesis', record, system),
-          ownPluginsLine('scenario', record, system),
+          ...ownPlugins,
         ]),
         untested,
         closing: texts([
+          review,
           ...pages,
           ...(isHunt
             ? nextStepLines(record, results, continuation).slice(1)
@@ -242,15 +246,51 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     );
     return;
   }
-  const table = renderProperties(propertiesOfCampaign(record), {}, verbose ? undefined : MOST_PROPERTY_LINES);
+  if (verdict === 'invalid' && !verbose && !isResult) {
+    const violations = violationsOf(record, results);
+    const told = violations.flatMap(({ heading, notes }) => [heading, ...notes]);
+    print(
+      invalidScreen(record, {
+        opening: texts([changed, ...headlineLines(label, result)]),
+        violations,
+        urgent: texts([
+          stopped,
+          describeChangedProgram(record.hunt?.changedAfter),
+          describeMemoryWarning(record),
+          bugs && describeUnexplained(bugs),
+          changedCode[0],
+          describeKnownRuns(record),
+        ]),
+        notes: texts([
+          existsSync(offer) && unnamedLine(record, told),
+          ...(bugs ? otherBugLines(bugs) : []),
+          ...changedCode.slice(1),
+          changes,
+          ...knownLines,
+          describeAvoided(record),
+          describeGivenUp(record),
+          usersPlugins,
+          ...ownPlugins,
+        ]),
+        commands: texts([
+          review,
+          !isHunt && continuation && pathLine('Continue', continuation),
+          !isHunt && acceptance && wrapNote(acceptance, COLUMNS),
+        ]),
+        closing: texts([...pages, ...nextStepLines(record, results, continuation).slice(1)]),
+      }),
+    );
+    return;
+  }
+  const table = renderProperties(propertiesOfCampaign(record), {}, verbose ? undefined : MOST.propertyLines);
   const lines = [
     changed,
-    `${label} ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    `${label} ${result}`,
     ...(table.length > 0 ? ['', ...table, ''] : []),
     unknownLine(record),
     !record.search && describeTested(record),
     ...describeBackends(record).map((text) => `  ${text}`),
-    !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+    stopped,
     describeKnownRuns(record),
     ...(isHunt ? [] : coverage),
     (verbose || isEvidenceNews(record)) && evidence?.summary,
@@ -270,10 +310,8 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           (verbose ? describeTimeSpent : describeRestarts)(record.search?.spentMs),
         ]
       : []),
-    record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
-    ownPluginsLine('workload', record, system),
-    ownPluginsLine('nemesis', record, system),
-    ownPluginsLine('scenario', record, system),
+    usersPlugins,
+    ...ownPlugins,
     ...(record.finished ? (verbose ? testedScopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
     ...caveatLines(record, place),
     ...[...describeUnavailable(record), ...joinByReason(untested.map(rewordForUsers))].map(
@@ -285,11 +323,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
       unsaid > 0 &&
       colours.dim(`  The report lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     pages[1],
-    !isBrief &&
-      existsSync(offer) &&
-      colours.dim(
-        `To accept these violations as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
-      ),
+    !isBrief && acceptance && colours.dim(acceptance),
     verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
     !isBrief && continuation && `Continue: ${continuation}`,
     verbose && `Repeat: ${record.command}`,
@@ -298,21 +332,27 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   print(lines);
 }
 
+/** What is left to say if the last runs have changed a summary that was printed after Ctrl-C: the verdict and the next step. */
+export function printAmendment({ record, folder }: StoredCampaign, session: Session): void {
+  const results = dirname(folder);
+  const verdict = verdictForCi(record);
+  const names = violationsOf(record, results).map(({ name }) => name);
+  const found = names.length > 0 ? `: ${namesWithin(names, 2 * COLUMNS)}` : '';
+  session.print(wrapNote(`With the last runs, the verdict is ${verdict}${found}.`, COLUMNS));
+  if (verdict === 'invalid') for (const line of nextStepLines(record, results, undefined).slice(1)) session.print(line);
+}
+
 /** A path gets a line of its own if that keeps the terminal from breaking it. */
 function pathLine(label: string, path: string): string {
   const line = `${label}: ${path}`;
-  return line.length > SCREEN.columns && path.length + 2 <= SCREEN.columns ? `${label}:\n  ${path}` : line;
+  return line.length > COLUMNS && path.length + 2 <= COLUMNS ? `${label}:\n  ${path}` : line;
 }
 
 /** The figures in brackets get a line of their own if the screen is too narrow. */
 function headlineLines(label: string, text: string): string[] {
   const line = `${label} ${text}`;
   const at = line.lastIndexOf(' (');
-  return stripVTControlCharacters(line).length <= SCREEN.columns ? [line] : [line.slice(0, at), ` ${line.slice(at)}`];
-}
-
-function texts(lines: readonly Line[]): string[] {
-  return lines.filter((line) => typeof line === 'string');
+  return stripVTControlCharacters(line).length <= COLUMNS ? [line] : [line.slice(0, at), ` ${line.slice(at)}`];
 }
 
 /** "raft passed the quick certification (129 runs, 1,703 faults, 38 s)." */
@@ -420,13 +460,6 @@ function replayLine(run: { readonly replay: string; readonly runId?: string | un
   return `  Replay: npx --no assay replay ${runArgumentOf(place.results, runId)}`;
 }
 
-/** A stored command names its schedule from the folder in which it was made. A resumed campaign may run in another. */
-function fromHere(replay: string, results: string): string {
-  const [, inResults] = /^npx --no assay replay .*?([^/\\' ]+[/\\][^/\\']+\.json)'?$/.exec(replay) ?? [];
-  const file = inResults && join(results, inResults);
-  return file && existsSync(file) ? replayFileCommand(file) : replay;
-}
-
 function headlineOf(record: CampaignRecord): string {
   const { search } = record;
   const knownRuns = record.known?.runs ?? 0;
@@ -451,26 +484,21 @@ function unknownLine(record: CampaignRecord): Line {
 /** The failures of a search, the most frequent first. */
 function failureLines(record: CampaignRecord, place: Place): Line[] {
   const { results, isBrief } = place;
-  const byRuns = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs);
+  const byRuns = mostFrequentFirst(record);
   const others = byRuns.slice(MOST.failures).flatMap(({ failure, signs }) => [failure, ...signs]);
-  const isReplayable = record.backends.every((backend) => traitsByName(backend).replayable);
   const debugOf = (failure: FoundFailure, indent: string): Line => {
     const { runId } = failure.story ?? failure.smallest ?? {};
-    return isReplayable && runId && `${indent}Debug: ${debugCommand(failure, results, runId)}`;
+    return isReplayable(record) && runId && `${indent}Debug: ${debugCommand(failure, results, runId)}`;
   };
   const linesOf = (counted: CountedFailure) => {
     const { failure, signs } = counted;
-    const { checker, headline, runs, firstRun, reproduced, divergence, cameBack, smallest, story } = failure;
+    const { headline, smallest, story } = failure;
     const shown = story ?? smallest;
     const origin = smallest?.runId;
     return [
-      `\n${colours.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
+      `\n${colours.bold(nameOf(failure))}${describeFrequency(failure)}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : renderHeadline(headline),
-      ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
-      story && reproduced === false && `  ${NOT_REPRODUCED_NOTE}`,
-      divergence && `  ${divergence}`,
-      failure.gaveUp && `  ${failure.gaveUp}`,
-      cameBack && `  ${describeRecurrence(cameBack)}`,
+      ...failureNotes(counted, record).map((sentence) => `  ${sentence}`),
       failure.unusual && renderUnusual(failure.unusual),
       shown?.runId && reportLine(results, shown.runId),
       shown && replayLine(shown, place),

@@ -17,7 +17,9 @@ import { debugLine, pathArgument } from './run-commands.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
-  session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
+  session.print(
+    renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100), verbose: session.verbose }),
+  );
   const unusual = folder && readUnusual(folder);
   if (unusual) session.print(`\n${renderUnusual(unusual)}\n`);
   if (record.options.avoids && record.facts.notTested) session.print(`Not tested: ${record.facts.notTested}`);

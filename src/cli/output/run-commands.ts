@@ -1,8 +1,10 @@
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { shellQuote } from '../../core/kernel/quote.js';
 import type { FoundFailure } from '../../results/store/campaign-record.js';
 import { REPORT_FILE } from '../../results/store/results.js';
 import { type FailureId, nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { replayFileCommand } from '../../run/record/replay-command.js';
 import { shortPath } from './print-checks.js';
 
 export function pathArgument(path: string): string {
@@ -41,6 +43,13 @@ function isOfOther(failure: FoundFailure, runId: string): boolean {
 export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
   const rule = failure.smallest?.isLater ? ` --rule ${shellQuote(nameOf(failure))}` : '';
   return `npx --no assay shrink ${runArgumentOf(results, runId)}${rule}`;
+}
+
+/** A stored command names its schedule from the folder in which it was made. A resumed campaign may run in another. */
+export function fromHere(replay: string, results: string): string {
+  const [, inResults] = /^npx --no assay replay .*?([^/\\' ]+[/\\][^/\\']+\.json)'?$/.exec(replay) ?? [];
+  const file = inResults && join(results, inResults);
+  return file && existsSync(file) ? replayFileCommand(file) : replay;
 }
 
 export function isDefaultResultsFolder(results: string): boolean {

@@ -156,7 +156,7 @@ test('a correct cluster survives ${name}', async () => {
 export function scenarioSource(name: string): string {
   return `import { defineScenario, inOrder, kill, partition } from 'assay/plugin';
 
-// \`assay docs a-scenario\` explains the notation, and \`assay list\` shows the options of each nemesis.
+// \`assay docs a-scenario\` explains the notation, and \`assay list nemeses\` shows the options of each nemesis.
 export default defineScenario({
   name: '${name}',
   description: 'Cuts the leader off until another node serves, and kills it soon after it returns.',

@@ -81,7 +81,7 @@ export function parsePath(path: string): { variable: string; selectors: { text: 
 
 /** The error's hint for a name that the specification lacks. */
 export function nearestNameHint(name: string, names: Iterable<string>): string {
-  return didYouMean(name, names).replace(/; `assay list` shows all \d+/, '');
+  return didYouMean(name, names).replace(/; `assay list --verbose` shows all \d+/, '');
 }
 
 /**

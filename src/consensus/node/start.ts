@@ -104,9 +104,14 @@ function optionsOf(config: NodeConfig, system: System): Record<string, unknown> 
   const options = system.options.safeParse(config.options);
   if (options.success) return options.data;
   const problems = options.error.issues.map((issue) => `options.${issue.path.join('.')}: ${issue.message}`);
-  throw new AssayError('bad-option', problems.join('; '), `\`assay list\` shows the options of ${system.name}.`, {
-    cause: options.error,
-  });
+  throw new AssayError(
+    'bad-option',
+    problems.join('; '),
+    `\`assay list systems\` shows the options of ${system.name}.`,
+    {
+      cause: options.error,
+    },
+  );
 }
 
 /** @throws AssayError `bad-argument` if the system has no protocol for a host */

@@ -9,7 +9,7 @@ const MAX_LISTED = 12;
  *
  * @param shownBy command that shows all choices
  */
-export function didYouMean(given: string, choices: Iterable<string>, shownBy = 'assay list'): string {
+export function didYouMean(given: string, choices: Iterable<string>, shownBy = 'assay list --verbose'): string {
   const all = [...choices];
   const nearestFirst = all
     .map((choice) => ({ choice, distance: distance(given, choice) }))

@@ -64,7 +64,7 @@ function completeRaft(check: Check): Claim[] {
     raftRule('ElectionSafety', [elections, 'election', 'no leader was elected']),
     raftRule('LeaderAppendOnly', entries),
     raftRule('LogMatching', entries),
-    raftRule('LeaderCompleteness', [changes, 'leader change', NEEDS_CHANGE]),
+    raftRule('LeaderCompleteness', [changes, 'leader log', NEEDS_CHANGE]),
     raftRule('StateMachineSafety', entries),
   ];
 }
@@ -75,7 +75,7 @@ function completeParallelRaft(check: Check): Claim[] {
   const executions: Evidence = [factOf(check, 'executions'), 'execution', 'no entry was executed'];
   return [
     rule('ElectionSafety', [merges, 'election', 'no leader was elected']),
-    rule('LeaderCompleteness', [Math.max(0, merges - 1), 'leader change', NEEDS_CHANGE]),
+    rule('LeaderCompleteness', [Math.max(0, merges - 1), 'leader log', NEEDS_CHANGE]),
     rule('StateMachineSafety', executions),
     rule('ConflictsInOrder', executions),
   ];
@@ -92,7 +92,7 @@ function completePbft(check: Check): Claim[] {
     // A forged request shows only if it contradicts a real one, or is not in the batch that the replicas agreed on.
     { ...validity, lacks: validity.lacks ?? 'signatures not recorded' },
     rule('ExactlyOnce', executed),
-    rule('NewViewJustified', [views, 'view entry', 'the view never changed; try --nemesis kill:target=leader']),
+    rule('NewViewJustified', [views, 'accepted new view', 'the view never changed; try --nemesis kill:target=leader']),
     rule(
       'StableCheckpointCert',
       [checkpoints, 'stable checkpoint', 'no checkpoint became stable; try a longer --time-limit'],

@@ -2,6 +2,7 @@
 
 import type { Property } from '../../core/contracts/property.js';
 import { count, grouped } from '../../core/kernel/count.js';
+import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { PropertyCount, PropertyRow, PropertyStatus } from '../store/properties.js';
 import { casesLackingFor } from './cases.js';
@@ -24,7 +25,9 @@ export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
 
 /** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
 export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
-  return tableOf(propertyCountsOf(campaign), true)
+  // Replays of stored bugs break properties too, but are not among the runs that the campaign counts.
+  const hasReplays = campaign.bugs?.replays.some(({ tries }) => tries > 0) && campaign.profile !== BUG_REPLAY_PROFILE;
+  return tableOf(propertyCountsOf(campaign), !hasReplays)
     .filter(({ status }) => campaign.properties !== undefined || status === 'broken')
     .map((row) => {
       const lacks = row.status === 'holds' && casesLackingFor(row.name, campaign);
@@ -32,14 +35,14 @@ export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
     });
 }
 
-function tableOf(counts: readonly PropertyCount[], isOfManyRuns: boolean): PropertyRow[] {
+function tableOf(counts: readonly PropertyCount[], countsRuns: boolean): PropertyRow[] {
   if (counts.length === 0) return [];
   const has = ({ name }: Property): boolean => counts.some((each) => each.name === name);
   // An imported history has no check of crashes, and no cluster for which the other rows could be enabled.
   const missing = has(OF_CLUSTER.noCrashes) ? EXPECTED.filter(([property]) => !has(property)) : [];
   const rows = [...counts.filter((each) => !isStandIn(each, counts)), ...missing.map(withoutCheck)].map((each) => {
     const status = statusOf(each);
-    return { ...each, status, summary: summaryOf(each, status, isOfManyRuns) };
+    return { ...each, status, summary: summaryOf(each, status, countsRuns) };
   });
   return mostImportantFirst(rows);
 }
@@ -68,9 +71,9 @@ export function runsOf({ runs }: PropertyCount): number {
   return Object.values(runs).reduce((sum, each) => sum + each, 0);
 }
 
-function summaryOf(property: PropertyCount, status: PropertyStatus, isOfManyRuns: boolean): string {
+function summaryOf(property: PropertyCount, status: PropertyStatus, countsRuns: boolean): string {
   const { runs, lacks, violations, known } = property;
-  const inRuns = (times = 0): string => (isOfManyRuns ? ` in ${count(times, 'run')}` : '');
+  const inRuns = (times = 0): string => (countsRuns ? ` in ${count(times, 'run')}` : '');
   switch (status) {
     case 'holds':
       return [describeEvidence(property.evidence), ...describeExcused(property)].join('; ');

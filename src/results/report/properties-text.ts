@@ -2,7 +2,7 @@
 import { groupBy } from '../../core/kernel/maps.js';
 import { printable } from '../../core/kernel/printable.js';
 import type { PropertyRow, PropertyStatus } from '../store/properties.js';
-import { clippedLines } from './wrap.js';
+import { hangingIndent, namesWithin } from './wrap.js';
 
 export const STATUS_SIGNS: Readonly<Record<PropertyStatus, string>> = {
   holds: '✓',
@@ -14,7 +14,7 @@ export const STATUS_SIGNS: Readonly<Record<PropertyStatus, string>> = {
 
 /** How the line begins that names the rows for which there is no room. */
 const FOLDED: Readonly<Record<PropertyStatus, string>> = {
-  holds: 'Also',
+  holds: 'Hold',
   partly: 'In part',
   broken: 'Broken',
   undecided: 'Undecided',
@@ -31,47 +31,46 @@ interface Layout {
 /** A longer name does not widen the first column. */
 const WIDEST_NAME = 28;
 
-/** If the rows need more than `mostLines`, the last ones share a line for each status. A broken or undecided one never does. */
+/** If the rows need more than `mostLines`, the last ones share a line for each status. A broken or undecided one never does. No row is cut. */
 export function propertyLines(rows: readonly PropertyRow[], layout: Layout): string[] {
   const order = rows.filter(({ status }) => status !== 'broken' && status !== 'undecided').reverse();
   let lines = linesOf(rows, [], layout);
-  for (let folded = 2; lines.length > (layout.mostLines ?? lines.length) && folded <= order.length; folded++)
+  for (let folded = 1; lines.length > (layout.mostLines ?? lines.length) && folded <= order.length; folded++)
     lines = linesOf(rows, order.slice(0, folded), layout);
   return lines;
 }
 
 function linesOf(rows: readonly PropertyRow[], folded: readonly PropertyRow[], layout: Layout): string[] {
-  const { columns, mostLines, paint = (_, sign) => sign } = layout;
+  const { columns, paint = (_, sign) => sign } = layout;
   const groups = groupBy(
     rows.filter((row) => folded.includes(row)),
     ({ status }) => status,
   );
-  // A row by itself needs no more room than the line that would name it.
-  const shown = rows.filter((row) => !folded.includes(row) || groups.get(row.status)?.length === 1);
-  const width = Math.min(WIDEST_NAME, Math.max(...shown.map(({ name }) => name.length)));
-  const lineOf = (status: PropertyStatus, head: string, text: string, most?: number) =>
-    clippedLines(`  ${STATUS_SIGNS[status]} ${printable(head)}`, text, columns, most).map((line, index) =>
-      index === 0 ? line.replace(STATUS_SIGNS[status], (sign) => paint(status, sign)) : line,
-    );
+  const widthOf = (some: readonly PropertyRow[]) =>
+    Math.min(WIDEST_NAME, Math.max(...some.map(({ name }) => name.length)));
+  // A short row by itself needs no more room than the line that would name it.
+  const fitsOneLine = ({ name, summary }: PropertyRow) =>
+    '  ✓   '.length + Math.max(name.length, widthOf(rows)) + summary.length <= columns;
+  const shown = rows.filter(
+    (row) => !folded.includes(row) || (groups.get(row.status)?.length === 1 && fitsOneLine(row)),
+  );
+  const lineOf = (status: PropertyStatus, head: string, text: string) =>
+    hangingIndent(`  ${STATUS_SIGNS[status]} ${printable(head)}`, text, columns)
+      .replace(STATUS_SIGNS[status], (sign) => paint(status, sign))
+      .split('\n');
   return [
     ...shown.flatMap((row, index) => {
       const isRepeat = row.status === 'unchecked' && shown[index - 1]?.summary === row.summary;
-      const text = isRepeat ? 'not checked, as above' : row.summary;
-      return lineOf(row.status, `${row.name.padEnd(width)}  `, text, mostLines && (folded.includes(row) ? 1 : 2));
+      return lineOf(
+        row.status,
+        `${row.name.padEnd(widthOf(shown))}  `,
+        isRepeat ? 'not checked, as above' : row.summary,
+      );
     }),
     ...[...groups].flatMap(([status, alike]) => {
-      const head = `${FOLDED[status]}: `;
-      return alike.length > 1 ? lineOf(status, head, namesWithin(alike, columns - 4 - head.length), 1) : [];
+      const head = `${status === 'holds' && shown.some((row) => row.status === status) ? 'Also hold' : FOLDED[status]}: `;
+      const names = alike.filter((row) => !shown.includes(row)).map(({ name }) => name);
+      return names.length > 0 ? lineOf(status, head, namesWithin(names, columns - 4 - head.length)) : [];
     }),
   ];
-}
-
-/** "Catch-up, Stability at rest, and 2 more" */
-function namesWithin(rows: readonly PropertyRow[], longest: number): string {
-  const names = rows.map(({ name }) => name);
-  const told = (shown: number) =>
-    [...names.slice(0, shown), ...(shown < names.length ? [`and ${names.length - shown} more`] : [])].join(', ');
-  let shown = names.length;
-  while (shown > 1 && told(shown).length > longest) shown--;
-  return told(shown);
 }

@@ -1,6 +1,7 @@
 import picocolors from 'picocolors';
 import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
+import { claimsOf, isBuiltInCheck } from '../properties/claims.js';
 import { propertiesOfRun } from '../properties/table.js';
 import type { PropertyRow } from '../store/properties.js';
 import type { RunRecord } from '../store/run-record.js';
@@ -14,7 +15,7 @@ import {
   type Finding,
   worstFindingsFirst,
 } from '../verdict/findings.js';
-import { type CheckLabel, checkLabelOf, checkNameOf } from '../verdict/marks.js';
+import { type CheckLabel, checkLabelOf, checkNameOf, warningOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { describeMarked } from '../words/describe-caveats.js';
 import { openingSentencesOf } from '../words/describe-reproduced.js';
@@ -31,6 +32,8 @@ export interface TerminalStyle {
   readonly color?: boolean;
   /** Width of a line. Default 100. */
   readonly columns?: number;
+  /** Whether to list every check with its summary, also those whose result the table of properties has. */
+  readonly verbose?: boolean | undefined;
 }
 
 /** The sign of a check in the list of checks. */
@@ -44,7 +47,7 @@ const SIGNS: Readonly<Record<CheckLabel, string>> = {
 
 /**
  * What the terminal shows at the end of a run: the worst finding with its story, the other findings, the
- * figures, the properties, and each check. The caller adds the path of the report and the replay command.
+ * figures, the properties, and what else the checks say. The caller adds the path of the report and the replay command.
  */
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
   const colors = picocolors.createColors(style.color ?? colours.isColorSupported);
@@ -79,21 +82,41 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   if (run.counts.treasons) lines.push(wrap(describeTraitors(run.counts.treasons), columns));
   if (run.counts.bugEffects) lines.push(wrap(describeBugEffects(run.counts.bugEffects), columns));
 
-  if (run.checks.length > 0)
-    lines.push('', ...renderProperties(propertiesOfRun(run), { ...style, columns }, MOST_PROPERTY_LINES), '');
-  const width = Math.max(...run.checks.map((check) => checkNameOf(check, run.checks).length));
-  for (const check of run.checks) {
+  const listed = run.checks.filter((check) => style.verbose || saysMore(check, run, lead.join(' ')));
+  // The row of a check that names no property would only repeat its line.
+  const rows = propertiesOfRun(run).filter(({ name }) => !listed.some(({ checker }) => checker === name));
+  if (rows.length > 0) lines.push('', ...renderProperties(rows, { ...style, columns }));
+  const told = run.checks.filter((check) => listed.includes(check) || describeMarked(check).length > 0);
+  const width = Math.max(...told.map((check) => checkNameOf(check, run.checks).length));
+  if (told.length > 0) lines.push('');
+  for (const check of told) {
     const mark = checkLabelOf(check);
-    const head = `${SIGNS[mark]} ${checkNameOf(check, run.checks).padEnd(width)}  `;
-    lines.push(hangingIndent(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
-    for (const text of describeMarked(check))
-      lines.push(colors.dim(hangingIndent(' '.repeat(head.length), text, columns)));
+    const sign = listed.includes(check) ? SIGNS[mark] : ' ';
+    const head = `${sign} ${checkNameOf(check, run.checks).padEnd(width)}  `;
+    const [first = '', ...others] = [...(listed.includes(check) ? [check.summary] : []), ...describeMarked(check)];
+    lines.push(hangingIndent(head, first, columns).replace(sign, paint[mark](sign)));
+    for (const text of others) lines.push(colors.dim(hangingIndent(' '.repeat(head.length), text, columns)));
   }
   return lines.join('\n');
 }
 
-/** The room for the table of properties above a list of checks or of failures. */
-export const MOST_PROPERTY_LINES = 12;
+/** Whether the summary of a check says something that the opening sentences, the story and the table do not. */
+function saysMore(check: RunRecord['checks'][number], run: RunRecord, lead: string): boolean {
+  const { checker, summary, anomalies, properties } = check;
+  switch (checkLabelOf(check)) {
+    case 'warning':
+    case 'unknown':
+      return !lead.includes(warningOf(summary).slice(1));
+    case 'invalid':
+      return !anomalies.some(({ title }) => summary.includes(title.slice(1)));
+    case 'valid':
+    case 'not-judged': {
+      const isPlain = !isBuiltInCheck(checker) && !properties?.length && !checker.endsWith('-steps');
+      // The figures above the table are those of the check `evidence`.
+      return isPlain || (claimsOf(check, run).length === 0 && checker !== 'evidence');
+    }
+  }
+}
 
 /** The table of properties, with coloured signs. Without `mostLines`, it is complete. */
 export function renderProperties(rows: readonly PropertyRow[], style: TerminalStyle, mostLines?: number): string[] {
@@ -136,20 +159,30 @@ export function renderHeadline(text: string, columns = 100): string {
 
 /** The events of a story as a numbered list. */
 export function renderStory(story: readonly string[], columns = 100): string {
-  return numbered(story, columns).join('\n');
+  return story.map((step, index) => numbered(step, index, columns)).join('\n');
 }
 
 /** As {@link renderStory}, but of a long story only the {@link keySteps}. It was not shrunk, or not for long enough. */
 export function renderAbridgedStory(story: readonly string[], columns = 100): string {
-  const steps = numbered(story, columns);
-  const shown = keySteps(story);
+  return renderSteps(story, keySteps(story), columns, 'campaign.json');
+}
+
+/** The steps of a story with these indexes, under their own numbers. The others are counted, and said to be in `where`. */
+export function renderSteps(
+  story: readonly string[],
+  shown: ReadonlySet<number>,
+  columns: number,
+  where = 'the report',
+): string {
   return splitIntoStretches(story.keys(), (before, index) => !shown.has(before) && !shown.has(index))
     .map(({ first: from, last: to }) =>
-      shown.has(from) ? steps[from] : `     … ${count(to - from + 1, 'more step')}, in campaign.json`,
+      shown.has(from)
+        ? numbered(story[from] ?? '', from, columns)
+        : `     … ${count(to - from + 1, 'more step')}, in ${where}`,
     )
     .join('\n');
 }
 
-function numbered(story: readonly string[], columns: number): string[] {
-  return story.map((step, index) => hangingIndent(`${`${index + 1}.`.padStart(4)} `, step, columns));
+function numbered(step: string, index: number, columns: number): string {
+  return hangingIndent(`${`${index + 1}.`.padStart(4)} `, step, columns);
 }

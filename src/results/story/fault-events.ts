@@ -12,7 +12,7 @@ import { describeFunctionEntry, shortName } from '../../core/ports/functions.js'
 import { type ProbeResult, stopSignalsIn } from '../../core/ports/probe.js';
 import { isSteered } from '../../core/ports/steering.js';
 import { compareNodeNames, partitionSidesOf } from '../words/describe-fault.js';
-import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
+import { listNodes, nodesWithVerb, type StoryEvent, UNCONFIRMED } from './story-event.js';
 import { twinEvents } from './twin-events.js';
 
 /**
@@ -32,7 +32,7 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
     }
     const text = textOf(event, faults);
     const damage = event.phase === 'inject' ? explainBacklog(fault) + explainBreaks(fault) : '';
-    const caveat = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
+    const caveat = probe.confirmed ? '' : probe.accepted ? ', which fails' : UNCONFIRMED;
     const breaks = (fault.kind === 'cut' && probe.hits) || [];
     return text === undefined
       ? []

@@ -49,8 +49,7 @@ export function keySteps(story: readonly string[]): Set<number> {
   if (story.length <= LONG_STORY.steps) return new Set(all);
   const { first, last, losses } = LONG_STORY;
   const matching = (test: (step: string) => boolean): number[] => all.filter((index) => test(story[index] ?? ''));
-  // A story may go on after a crash, to the outage that the crash has caused.
-  const [failure = story.length - 1] = matching((step) => CRASH.test(step));
+  const failure = failingStepOf(story);
   const reports = matching((step) => LEADER_REPORT.test(step));
   const outer = all.filter((index) => index < first || index >= story.length - last);
   const shown = new Set([
@@ -69,6 +68,27 @@ export function keySteps(story: readonly string[]): Set<number> {
   }
   const spare = outer.filter((index) => index < failure && !shown.has(index));
   return new Set([...shown, ...spare.slice(0, Math.max(0, Math.min(room, first)))]);
+}
+
+/**
+ * The {@link keySteps} for a screen that may lack room for them. The failure comes first, then the last step, the losses of
+ * disks, the faults that matter, and the other steps from the last to the first.
+ */
+export function stepsByImportance(story: readonly string[]): number[] {
+  if (story.length === 0) return [];
+  const shown = keySteps(story);
+  const backwards = [...shown].sort((left, right) => right - left);
+  const failure = failingStepOf(story);
+  const faults = mostTellingFirst(faultsUntil(story, failure)).slice(0, LONG_STORY.faults);
+  const losses = backwards.filter((index) => describesDiskLoss(story[index] ?? '')).slice(0, LONG_STORY.losses);
+  const first = [failure, story.length - 1, ...losses, ...faults.flatMap(({ steps }) => steps)];
+  return [...new Set([...first, ...backwards])].filter((index) => shown.has(index));
+}
+
+/** A story may go on after a crash, to the outage that the crash has caused. */
+function failingStepOf(story: readonly string[]): number {
+  const crash = story.findIndex((step) => CRASH.test(step));
+  return crash < 0 ? story.length - 1 : crash;
 }
 
 function faultsUntil(story: readonly string[], failure: number): ToldFault[] {

@@ -14,6 +14,9 @@ export interface StoryEvent {
   readonly topic?: 'faults' | 'leaders' | 'operations' | 'signs' | undefined;
 }
 
+/** Ends the sentence about a fault, or about its end, whose effect no probe has seen. */
+export const UNCONFIRMED = ', but Assay could not confirm that this took effect';
+
 export function withTopic<Event extends StoryEvent>(topic: StoryEvent['topic'], events: readonly Event[]): Event[] {
   return events.map((event) => ({ ...event, topic }));
 }

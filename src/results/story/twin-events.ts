@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { twinOf } from '../../core/ports/traitors.js';
-import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
+import { listNodes, nodesWithVerb, type StoryEvent, UNCONFIRMED } from './story-event.js';
 
 /** A sentence about one traitor, which others may share. */
 interface Step {
@@ -31,7 +31,7 @@ function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLifetime): Ste
     `${haveEnded(nodes)}, and ${nodes.length === 1 ? 'starts again from a new copy of the disk' : 'start again from new copies of the disks'}`;
   const end = (nodes: readonly NodeId[]) =>
     `${endsEarly ? haveEnded(nodes) : nodesWithVerb(nodes.map(twinOf), 'ends', 'end')}, and all nodes reach ${listNodes(nodes)} again`;
-  const caveat = confirmed ? '' : ' (not confirmed)';
+  const caveat = confirmed ? '' : UNCONFIRMED;
   const change = ({ isRestart }: TwinReachPeriod, nodes: readonly NodeId[]) =>
     isRestart ? restart(nodes) : 'the sides change';
   return [

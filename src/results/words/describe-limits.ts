@@ -15,7 +15,8 @@ export function describeLimits({
   fileOperations = {},
   functions,
   proof,
-}: Pick<CampaignRecord, 'fileOperations' | 'functions' | 'proof'>): string | undefined {
+  reach,
+}: Pick<CampaignRecord, 'fileOperations' | 'functions' | 'proof' | 'reach'>): string | undefined {
   const all = Object.keys(fileOperations).flatMap((name) => parseFileOperation(name) ?? []);
   if (proof || all.length === 0) return undefined;
   const changes = all.filter(({ step, isAtStart }) => step !== 'sync' && !isAtStart);
@@ -28,16 +29,19 @@ export function describeLimits({
     functions?.functions.filter(
       ({ name, reach }) => reach !== 'unsure' && INSTALLS.test(wordsOf(withoutParameters(name))),
     ) ?? [];
+  // The nodes' messages and traces are better evidence than names.
+  const hadSnapshot = reach?.classes.some(({ name, times }) => times > 0 && /snapshot/i.test(name));
   const gaps = [
     hasLog &&
       !namesAny(ofLastingFiles, OF_LOG) &&
       'no log rotation (no running node created, replaced or shortened a file that is named like a log)',
-    installers.length > 0
-      ? installers.every(({ reach }) => reach === 'never') &&
-        'no snapshot installation (no function with such a name was seen to run)'
-      : hasLog &&
-        !namesAny(changes, OF_SNAPSHOT) &&
-        'no snapshot (no running node created a file that is named like one)',
+    !hadSnapshot &&
+      (installers.length > 0
+        ? installers.every(({ reach }) => reach === 'never') &&
+          'no snapshot installation (no function with such a name was seen to run)'
+        : hasLog &&
+          !namesAny(changes, OF_SNAPSHOT) &&
+          'no snapshot (no running node created a file that is named like one)'),
   ].filter(Boolean);
   if (gaps.length === 0) return undefined;
   return `The simulator saw ${gaps.join(', and ')}. To test that code, give the nodes smaller limits, such as the size of a log file or the entries kept after a snapshot.`;

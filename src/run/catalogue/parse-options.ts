@@ -50,7 +50,7 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
     `option "${name}" of ${owner} ${problem}${choices.length > 0 ? '' : `: ${issue?.message}`}`,
     choices.length > 0
       ? didYouMean(String(given[name]), choices)
-      : 'See `assay list` for the options and their defaults.',
+      : 'See `assay list --verbose` for the options and their defaults.',
   );
 }
 

@@ -374,6 +374,6 @@ function unsupportedNemesis(
     `backend ${run.backend} cannot inject the faults of nemesis ${name} into ${system.name}: ${reasons.join('; ')}`,
     kinds.length > 0
       ? `Try --nemesis ${name}:kind=${kinds[0]} (possible here: ${kinds.join(', ')}).`
-      : `Leave ${name} out, or see \`assay list\` for what each backend supports.`,
+      : `Leave ${name} out, or see \`assay list nemeses\` for what each backend supports.`,
   );
 }

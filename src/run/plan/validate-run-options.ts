@@ -50,7 +50,7 @@ export function validateRunOptions(
   throw new AssayError(
     'bad-option',
     `option "${option}" of system ${system.name} cannot be ${value}: ${reason}`,
-    'See `assay list` for the options and their defaults.',
+    'See `assay list --verbose` for the options and their defaults.',
   );
 }
 

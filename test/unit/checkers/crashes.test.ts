@@ -42,7 +42,7 @@ describe('the checker of crashes', () => {
       anomalies: [{ kind: 'unexpected-exit', nodes: ['n3'], fromUs: 12_310_000 }],
     });
     expect(result.anomalies[0]?.story).toEqual([
-      'Faults within 2 s of the crash: kill of n1 by kill from 9.500 s to 10.500 s, kill of n1 by kill from 12.400 s on.',
+      'Faults within 2 s of the crash: kill of n1 from 9.500 s to 10.500 s, kill of n1 from 12.400 s on.',
       'Log of n3:\npanic: index out of range\ngoroutine 1 [running]:',
     ]);
   });
@@ -148,7 +148,7 @@ describe('the checker of crashes', () => {
       probe,
     } as const;
     expect((await judge(crash(2500), slow)).anomalies[0]?.story[0]).toContain(
-      'disk-slow of n3 by disk from 2.000 s on',
+      'disk-slow of n3 (nemesis disk) from 2.000 s on',
     );
   });
 

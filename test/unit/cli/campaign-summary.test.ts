@@ -15,13 +15,16 @@ function followed() {
   const stop = new AbortController();
   const printed: string[] = [];
   const state = { hasUncounted: false };
-  const session = { signal: stop.signal, note() {}, noteBesideProgress() {} };
-  const summary = new CampaignSummary(session, ({ record }) => printed.push(record.verdict));
+  const session = { signal: stop.signal, noteBesideProgress() {} };
+  const summary = new CampaignSummary(session, {
+    summary: ({ record }) => printed.push(record.verdict),
+    amendment: ({ record }) => printed.push(`amended to ${record.verdict}`),
+  });
   summary.follow({ soFar: () => campaignWith('unknown'), hasUncountedViolation: () => state.hasUncounted });
   return { stop, printed, state, summary };
 }
 
-it('the summary comes within two seconds of Ctrl-C, and again only if the last runs change it', () => {
+it('the summary comes within two seconds of Ctrl-C, and only once, even if the last runs change the result', () => {
   const { stop, printed, summary } = followed();
   vi.advanceTimersByTime(60_000);
   expect(printed).toEqual([]);
@@ -30,7 +33,7 @@ it('the summary comes within two seconds of Ctrl-C, and again only if the last r
   expect(printed).toEqual(['unknown']);
   summary.print(campaignWith('unknown'));
   summary.print(campaignWith('invalid'));
-  expect(printed).toEqual(['unknown', 'invalid']);
+  expect(printed).toEqual(['unknown', 'amended to invalid']);
 });
 
 it('the summary waits for a violation that has been announced', () => {

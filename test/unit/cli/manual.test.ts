@@ -2,18 +2,34 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
+import { scenarioArgument } from '../../../src/campaign/drawing/one-scenario.js';
+import { MEASURING } from '../../../src/campaign/planner/memory/played-scenarios.js';
+import { MISSING_EVIDENCE } from '../../../src/campaign/planner/sources/missing-evidence.js';
+import { SHARES } from '../../../src/campaign/planner/sources/shares.js';
 import { GUARANTEES } from '../../../src/checkers/guarantees/catalogue.js';
 import { COMMANDS } from '../../../src/cli/command-list.js';
 import { describeOptions } from '../../../src/cli/describe-options.js';
 import { findTopics, readManual, type Topic } from '../../../src/cli/docs/manual.js';
 import { mutantTopics } from '../../../src/cli/docs/mutants.js';
+import { pluginTopics, printedNameTopics } from '../../../src/cli/docs/printed-names.js';
 import { protocolRuleTopics } from '../../../src/cli/docs/protocol-rules.js';
 import type { Session } from '../../../src/cli/session.js';
+import { COVERAGE_POINTS as PBFT_POINTS } from '../../../src/conformance/pbft/reach/points.js';
+import { MESSAGE_POINTS } from '../../../src/conformance/raft/reach/message-points.js';
+import { COVERAGE_POINTS as RAFT_POINTS } from '../../../src/conformance/raft/reach/points.js';
 import { RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { DOUBT_REASONS } from '../../../src/core/contracts/checker.js';
+import { ISOLATION_LEVELS } from '../../../src/core/contracts/isolation.js';
+import { MARK_REASONS } from '../../../src/core/contracts/marks.js';
+import { rewordForUsers } from '../../../src/core/kernel/plain-words.js';
 import { FAULT_KINDS } from '../../../src/core/ports/fault-kinds.js';
-import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import * as PROPERTIES from '../../../src/results/properties/catalogue.js';
+import { BUG_STATES } from '../../../src/results/store/bugs.js';
+import { PROFILES, UNKNOWN_REASONS } from '../../../src/results/store/campaign-record.js';
+import { loadCatalogue, ownWorkloadsOf } from '../../../src/run/catalogue/catalogue.js';
 import { flagName } from '../../../src/run/record/replay-command.js';
+import { CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
+import { BUILT_IN_SCENARIOS } from '../../../src/scenarios/index.js';
 import { PACKAGE_ROOT } from '../../support/program.js';
 
 const manual = readManual();
@@ -44,6 +60,15 @@ function namesOfChecks(source: string): string[] {
   });
 }
 
+/** Anomalies have no table. These are the `kind` before each `title`, and the constants that are named like a rule. */
+function namesOfViolations(source: string): string[] {
+  if (!/\b(Anomaly|anomalies|story)\b/.test(source)) return [];
+  const text = source.replace(/^ *(\/?\*|").*$/gm, '');
+  const kinds = captured(text, /\bkind: ([^,;\n]+),(?=[^;}]*\btitle\b)/g);
+  const literals = kinds.flatMap((kind) => captured(kind, /(?<!=== )'([\w-]+)'/g));
+  return [...literals, ...captured(text, /const \w+_RULE = '([\w-]+)'/g)];
+}
+
 describe('the manual', () => {
   it('has an entry for every check, and for no other', () => {
     const checks = [...sources.flatMap(namesOfChecks), ...Object.keys(GUARANTEES)];
@@ -57,6 +82,38 @@ describe('the manual', () => {
     expect(errors).toContain('no-engine');
     const names = [...errors, ...FAULT_KINDS, ...DOUBT_REASONS, ...RULES];
     expect(without([...manual, ...protocolRuleTopics()], names)).toEqual([]);
+  });
+
+  it('has an entry for every name in the tables from which Assay prints', async () => {
+    const catalogue = await loadCatalogue(PACKAGE_ROOT);
+    const systems = [...catalogue.systems.values()];
+    const named = (all: Iterable<{ readonly name: string }>) => [...all].map(({ name }) => name);
+    const tables = {
+      plugins: named([...systems, ...catalogue.workloads.values(), ...catalogue.nemeses.values()]),
+      backends: [...catalogue.backends.keys()],
+      ownWorkloads: named(systems.flatMap(ownWorkloadsOf)),
+      properties: Object.values(PROPERTIES).flatMap((group) => named(Object.values(group))),
+      reasons: [...MARK_REASONS, ...UNKNOWN_REASONS],
+      scenarios: named(BUILT_IN_SCENARIOS).flatMap((name) => [rewordForUsers(name), scenarioArgument(name)]),
+      sources: [MEASURING, MISSING_EVIDENCE, ...named(SHARES), ...BUILT_IN_SCENARIOS.map(({ source }) => source)],
+      cases: named(CONFORMANCE_CASES),
+      points: [RAFT_POINTS, MESSAGE_POINTS, PBFT_POINTS].flatMap((points) => named(Object.values(points))),
+      words: [
+        ...BUG_STATES,
+        ...PROFILES,
+        ...ISOLATION_LEVELS,
+        'valid',
+        'invalid',
+        'unknown',
+        'warning',
+        'finding',
+        'expected effect',
+      ],
+      violations: sources.flatMap(namesOfViolations),
+    };
+    expect(tables.violations).toEqual(expect.arrayContaining(['early-or-late-timer', 'poll-skip', 'left-behind']));
+    const topics = [...manual, ...protocolRuleTopics(), ...printedNameTopics(), ...pluginTopics(catalogue)];
+    expect(without(topics, Object.values(tables).flat())).toEqual([]);
   });
 
   it('explains every mutant of a built-in system, alone and among those of its system', async () => {
@@ -75,7 +132,9 @@ describe('the manual', () => {
   });
 
   it('names only commands that exist', () => {
-    const named = chapters.flatMap(({ text }) => captured(text, /(?:`|npx (?:--no )?)assay (?!help\b)([a-z-]+)/g));
+    const named = chapters.flatMap(({ text }) =>
+      captured(text, /(?:`|npx (?:--no )?)assay (?!help\b|--version\b)([a-z-]+)/g),
+    );
     expect([...new Set(named)].filter((name) => !COMMANDS.some((command) => command.name === name))).toEqual([]);
   });
 
@@ -96,7 +155,15 @@ describe('the manual', () => {
     const ofSystems = systems.flatMap(({ options }) =>
       describeOptions(options).map(({ name }) => `--${flagName(name)}`),
     );
-    const known = new Set([...flagsOf(program), ...ofSystems, '--help', '--assay-budget', '--system-files', '--no']);
+    const known = new Set([
+      ...flagsOf(program),
+      ...ofSystems,
+      '--help',
+      '--version',
+      '--assay-budget',
+      '--system-files',
+      '--no',
+    ]);
     const spans = chapters.flatMap(({ text }) => captured(text, /`((?:assay |--)[^`]+)`/g));
     const named = spans.flatMap((span) => span.match(/--[a-z][a-z-]*/g) ?? []);
     expect(named).toContain('--budget');

@@ -16,7 +16,7 @@ describe('didYouMean', () => {
   it('lists the nearest of many choices, first those that contain the text', () => {
     const many = Array.from({ length: 40 }, (_, index) => `mutant-number-${index}`);
     expect(didYouMean('fsync', [...many, 'acknowledge-before-fsync'])).toMatch(
-      /^The closest are acknowledge-before-fsync, .*; `assay list` shows all 41\.$/,
+      /^The closest are acknowledge-before-fsync, .*; `assay list --verbose` shows all 41\.$/,
     );
   });
 });

@@ -345,7 +345,7 @@ export const CASES: readonly Case[] = [
   { property: OF_RAFT.ElectionSafety, broken: twoLeaders, sound: [raft, some('elections')] },
   { property: OF_RAFT.LeaderAppendOnly, broken: reusesIndex, sound: [raft, some('committed entries')] },
   { property: OF_RAFT.LogMatching, broken: reusesIndex, sound: [raft, some('committed entries')] },
-  { property: OF_RAFT.LeaderCompleteness, broken: reusesIndex, sound: [raft, some('leader changes?')] },
+  { property: OF_RAFT.LeaderCompleteness, broken: reusesIndex, sound: [raft, some('leader logs?')] },
   { property: OF_RAFT.StateMachineSafety, broken: reusesIndex, sound: [raft, some('committed entries')] },
   {
     property: OF_RAFT_MESSAGES.CommitQuorum,
@@ -365,7 +365,7 @@ export const CASES: readonly Case[] = [
     broken: mutant('parallel-raft', 'parallel-own-vote-unsynced'),
     sound: [parallelRaft, some('elections')],
   },
-  { property: OF_PARALLEL_RAFT.LeaderCompleteness, broken: noMerge, sound: [parallelRaft, some('leader changes?')] },
+  { property: OF_PARALLEL_RAFT.LeaderCompleteness, broken: noMerge, sound: [parallelRaft, some('leader logs?')] },
   { property: OF_PARALLEL_RAFT.StateMachineSafety, broken: noMerge, sound: [parallelRaft, some('executions')] },
   {
     property: OF_PARALLEL_RAFT.ConflictsInOrder,
@@ -384,7 +384,7 @@ export const CASES: readonly Case[] = [
     broken: mutant('pbft', 'pbft-request-replay'),
     sound: [pbft, some('sequence numbers')],
   },
-  { property: OF_PBFT.NewViewJustified, broken: dropsPrepared, sound: [pbft, some('view entries')] },
+  { property: OF_PBFT.NewViewJustified, broken: dropsPrepared, sound: [pbft, some('accepted new views')] },
   {
     property: OF_PBFT.StableCheckpointCert,
     broken: mutant('pbft', 'pbft-ckpt-state-transfer-unverified'),

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -9,12 +9,14 @@ import { summaryOfRun } from '../../../../src/campaign/runs/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../../src/cli/session.js';
 import { grouped } from '../../../../src/core/kernel/count.js';
+import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
 import { KNOWN_FAILURES_FILE } from '../../../../src/results/store/known-failures.js';
 import { CUT_OFF_CHECK } from '../../../../src/results/verdict/cut-off-checks.js';
 import { suggestedKnownEntries } from '../../../../src/results/verdict/known.js';
 import { tallyOfLists } from '../../../../src/results/verdict/tally.js';
+import { describeLimits } from '../../../../src/results/words/describe-limits.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { sampleCampaign, sampleHunt } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
@@ -132,10 +134,10 @@ describe('the end of a campaign on the terminal', () => {
     const abridged = stepsOf(160);
     expect(abridged.slice(4, 7)).toEqual([
       '  5. n1 restarts.',
-      '     … 140 more steps, in campaign.json',
+      '     … 140 more steps, in the report',
       '146. n1 restarts.',
     ]);
-    expect([abridged.length, stepsOf(160, true).length, stepsOf(30).length]).toEqual([21, 160, 30]);
+    expect([abridged.length, stepsOf(160, true).length, stepsOf(20).length]).toEqual([21, 160, 20]);
   });
 
   it('replays a failure from its stored run', () => {
@@ -144,12 +146,24 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(failed, true)).toContain(`  Replay: ${run.replay}`);
   });
 
+  it("tells the story of a certification's violation once, and says that an unfinished one has no certificate", () => {
+    const { record: failed, folder } = writeSampleRun(join(root, 'failed'), { verdict: 'invalid', seconds: 5 });
+    const results = mkdtempSync(join(root, 'results-'));
+    renameSync(folder, join(results, failed.id));
+    const record = { ...sampleCampaign([failed]), finished: false };
+    const lines = screenOf(record, false, join(results, 'campaign'));
+    const screen = lines.join(' ').replace(/\s+/g, ' ');
+    expect(screen).toMatch(/ 1\. Process 1 wrote 41 to k9.*No certificate was written\. .*Next: Shrink /);
+    expect(screen.match(/n5 answered a read of k9 with 41/g)).toHaveLength(1);
+    expect(screenOf({ ...record, finished: true }).join(' ')).not.toContain('No certificate');
+  });
+
   it('names a schedule from the current folder, also if the campaign began in another', () => {
     const file = join(root, 'shrunk', 'schedule.json');
     mkdirSync(dirname(file));
     writeFileSync(file, '');
     const stored = { ...run, verdict: 'invalid', replay: 'npx --no assay replay r/shrunk/schedule.json' } as const;
-    const screen = screenOf({ ...VALID, verdict: 'invalid', runs: [stored] }, false, join(root, 'campaign'));
+    const screen = screenOf({ ...VALID, verdict: 'invalid', runs: [stored] }, true, join(root, 'campaign'));
     expect(screen).toContain(`  Replay: npx --no assay replay ${file}`);
   });
 });
@@ -177,10 +191,10 @@ describe('the end of a hunt on the terminal', () => {
     tally: [{ verdict: 'unknown', role: 'drawn', reason, runs: 3, runIds: ['open'] }],
   });
 
-  it('has the verdict, the bugs, what was tested and one next step, and the rest with --verbose', () => {
+  it('has the verdict, the bugs and one next step, and the rest with --verbose', () => {
     const screen = screenOf(invalid).join('\n');
-    expect(screen).toMatch(/^invalid: .*\nstuck .*\nTested: .*\nNext: [^\n]+\n[^\n]+$/s);
-    for (const label of ['Time:', 'Continue:', 'Explain:', 'Shrunk from:']) {
+    expect(screen).toMatch(/^invalid: .*\nstuck .*\nNext: [^\n]+\n[^\n]+$/s);
+    for (const label of ['Tested:', 'Time:', 'Continue:', 'Explain:', 'Shrunk from:']) {
       expect(screen).not.toContain(label);
       expect(screenOf(invalid, true).join('\n')).toContain(label);
     }
@@ -200,12 +214,74 @@ describe('the end of a hunt on the terminal', () => {
     expect(screenOf({ ...invalid, ...fields }).at(-1)).toContain(advice);
   });
 
+  const sentence = (words: number) => `It ${'goes on '.repeat(words)}for a reason.`;
+  const told = (index: number, steps: number, words: number) => ({
+    ...failure,
+    rule: `rule-${index}${words > 100 ? ` ${sentence(words)}` : ''}`,
+    runs: 1000 - index,
+    gaveUp: sentence(words),
+    story: {
+      runId: `20270104T205945-raft-sim-register-213345732${index}`,
+      replay: '',
+      events: Array.from({ length: steps }, (_, at) => `${at}.000 s: step ${at + 1} of ${steps}. ${sentence(words)}`),
+    },
+  });
+
+  it.each([
+    [1, 3, 1],
+    [2, 30, 1],
+    [7, 12, 20],
+    [300, 500, 5],
+    [40, 40, 400],
+  ])('fits 30 lines of 80 columns with %i failures, each of %i steps of length %i', (many, steps, words) => {
+    const failures = Array.from({ length: many }, (_, index) => told(index, steps, words));
+    const lines = screenOf({ ...invalid, failures, finished: false }).flatMap((text) => text.split('\n'));
+    expect(lines.length).toBeLessThanOrEqual(30);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    const screen = lines.join('\n');
+    expect(screen).toMatch(new RegExp(`^rule-0 .*step ${steps} of ${steps}\\..*^Next: .*assay debug \\S+0$`, 'ms'));
+    const counted = Number(/(\d+) more violations?/.exec(screen)?.[1] ?? 0);
+    expect(lines.filter((line) => line.startsWith('Also: ')).length + counted).toBe(many - 1);
+    const prose = screen.slice(screen.indexOf('. ', screen.indexOf('first in run'))).replace(/\s+/g, ' ');
+    if (words <= 100) expect(prose).not.toMatch(/(goes|on) …/);
+  });
+
+  it('keeps the fault that matters of a story that does not fit', () => {
+    const events = [
+      '0.100 s: n1 is cut off from n2 and n3.',
+      ...Array.from({ length: 27 }, () => '0.500 s: process 1 invokes a write.'),
+      '1.000 s: n1 answers with a stale value.',
+    ];
+    const screen = screenOf({ ...invalid, failures: [{ ...failure, story: { runId: 'small', replay: '', events } }] });
+    expect(screen.join('\n')).toMatch(/ 1\. .*cut off.*\n +… \d+ more steps, in the report\n.* 29\. .*stale value/s);
+  });
+
   it('names the uncounted libraries of several programs in one sentence', () => {
     const limits = ['1 library (a)', '9 libraries (such as a, b)'].map((text) => `The count leaves out ${text}.`);
-    expect(screenOf({ ...invalid, functions: { durationUs: 0, functions: [], lacks: [], limits } })).toContain(
+    expect(screenOf({ ...invalid, functions: { durationUs: 0, functions: [], lacks: [], limits } }, true)).toContain(
       'The count leaves out libraries of 2 programs (such as a, b).',
     );
   });
+});
+
+it('the table counts no runs if replays of stored bugs have broken it too', () => {
+  const hunt = sampleHunt(stored);
+  const summaryOf = (replays: object[]) =>
+    propertiesOfCampaign({ ...hunt, bugs: { news: [], replays } } as unknown as CampaignRecord)[0]?.summary;
+  expect([summaryOf([]), summaryOf([{ tries: 1 }])]).toEqual([
+    expect.stringMatching(/^broken in \d+ runs?: /),
+    expect.stringMatching(/^broken: /),
+  ]);
+});
+
+it('no snapshot is said to be missing once the messages have shown one', () => {
+  const fileOperations = { 'sync:wal': { seen: 1, crashes: 0 } };
+  const limitsWith = (times: number) => {
+    const classes = [{ name: "follower behind the leader's snapshot", times }];
+    return describeLimits({ fileOperations, reach: { runs: 1, classes } as CampaignRecord['reach'] });
+  };
+  expect(limitsWith(0)).toContain('no snapshot');
+  expect(limitsWith(1)).not.toContain('no snapshot');
 });
 
 describe('the page of a valid campaign', () => {

@@ -145,10 +145,23 @@ describe('the last screen of a valid campaign', () => {
     }
   });
 
+  it('cuts no sentence: a warning or a row is whole, or points to the report', async () => {
+    const reason = `The queue returned 17 of 18 ${'acknowledged '.repeat(12)}values, because one was still in flight.`;
+    const screenWith = async (warnings: number) => {
+      const checks = Array.from({ length: warnings }, (_, index) => named(index, { ...warning, summary: reason }));
+      return (await huntChecks([checks])).lines.join(' ').replace(/\s+/g, ' ');
+    };
+    expect(await screenWith(1)).toContain(reason);
+    const crowded = await screenWith(5);
+    expect(crowded.split('The queue').length).toBe(crowded.split(reason).length);
+    expect(crowded).toContain('warning: check-4, in 1 run. The report has the reason.');
+    expect(crowded).not.toMatch(/ …(?! and \d+ more)/);
+  });
+
   it('never folds a broken property, however little room there is', async () => {
     const { record } = await huntChecks([[...Array.from({ length: 9 }, (_, index) => named(index)), broken()]]);
     const lines = propertyLines(propertiesOfCampaign(record), { columns: 80, mostLines: 1 });
     expect(lines[0]).toMatch(/✗ Ordered reads +broken in 1 run: went-back/);
-    expect(lines.find((line) => line.includes('✓'))).toMatch(/Also: Linearizability, .*, and \d+ more$/);
+    expect(lines.find((line) => line.includes('✓'))).toMatch(/Hold: Linearizability, .*, and \d+ more$/);
   });
 });

@@ -64,6 +64,18 @@ describe('the verdict on a terminal', () => {
     expect(text).toMatch(/ {2}3\. Process 4 then asked/);
   });
 
+  it('prints each result once, and the summaries of the checks with --verbose', () => {
+    const passed = { verdict: 'valid' as const, anomalies: [], facts: {} };
+    const checks = [
+      { ...passed, checker: 'crashes', summary: 'No node crashed by itself.' },
+      { ...passed, checker: 'mine', summary: 'My own words.' },
+    ];
+    const run = { ...record({ verdict: 'valid' }), checks };
+    const text = renderVerdict(run, { color: false });
+    expect(text.match(/✓ .*/g)).toEqual([expect.stringMatching(/^✓ No crashes +1 run$/), '✓ mine  My own words.']);
+    expect(renderVerdict(run, { color: false, verbose: true })).toMatch(/✓ crashes +No node crashed by itself/);
+  });
+
   it('keeps lines within the given width', () => {
     const lines = renderVerdict(record({ verdict: 'invalid' }), { color: false, columns: 60 }).split('\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(60);

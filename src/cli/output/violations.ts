@@ -1,0 +1,151 @@
+// The violations of a campaign, as its last screen tells them: stored bugs, failures of a search, or causes of failed runs.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { traitsByName } from '../../core/contracts/traits.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import { hangingIndent } from '../../results/report/wrap.js';
+import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
+import type { BugsState } from '../../results/store/bugs.js';
+import type { CampaignRecord, FoundFailure } from '../../results/store/campaign-record.js';
+import { RUN_RECORD_FILE } from '../../results/store/results.js';
+import { runRecordSchema } from '../../results/store/run-record.js';
+import { checkerStoryOf } from '../../results/story/checker-story.js';
+import { causesOf, type RunsWithCause } from '../../results/verdict/causes.js';
+import { mainFindingOf, nameOf } from '../../results/verdict/failure.js';
+import { describeRecurrence, NOT_REPRODUCED_NOTE } from '../../results/verdict/findings.js';
+import { byCause, type CountedFailure } from '../../results/verdict/occurrences.js';
+import { describeAlsoFound, describeSymptom, describeVariants } from '../../results/words/describe-also-found.js';
+import { BISECT_ADVICE, describeBug, describeState, shownBugs } from '../../results/words/describe-bugs.js';
+import { splitHeadline } from '../../results/words/headline.js';
+import { debugCommand, debugLine, fromHere, pathArgument, reportLine, runArgumentOf } from './run-commands.js';
+import { COLUMNS, texts } from './screen.js';
+
+export interface Violation {
+  readonly name: string;
+  /** The name, and how often it occurred or what its state is. */
+  readonly heading: string;
+  /** The steps that lead to it. Empty if there is only `headline`. */
+  readonly story: readonly string[];
+  readonly headline: string;
+  /** Sentences, the most important first. */
+  readonly notes: readonly string[];
+  /** Lines with a path or a command, the most useful first. */
+  readonly links: readonly string[];
+}
+
+/** Each violation that fails the campaign. The first is the one that the next step is about. */
+export function violationsOf(record: CampaignRecord, results: string): Violation[] {
+  if (record.bugs) return ofBugs(record, record.bugs, results);
+  return [
+    ...mostFrequentFirst(record).map((counted) => ofFailure(counted, record, results)),
+    ...failedCausesOf(record).map((cause, index) => ofCause(cause, results, index === 0)),
+  ];
+}
+
+export function mostFrequentFirst(record: CampaignRecord): CountedFailure[] {
+  return byCause(record).sort((left, right) => right.failure.runs - left.failure.runs);
+}
+
+/** The listed runs with a violation that is not known, by cause. */
+export function failedCausesOf({ runs }: CampaignRecord): RunsWithCause[] {
+  return causesOf(runs.filter(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown));
+}
+
+export function isReplayable({ backends }: CampaignRecord): boolean {
+  return backends.every((backend) => traitsByName(backend).replayable);
+}
+
+/** What follows a failure's name: " (linearizability) in 5 runs, first in run 2" */
+export function describeFrequency({ checker, runs, firstRun, after }: FoundFailure): string {
+  return ` (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${after ? `, each time after ${after}` : ''}`;
+}
+
+/** Sentences about what came with a failure, and whether it can be repeated. */
+export function failureNotes(counted: CountedFailure, record: CampaignRecord): string[] {
+  const { story, reproduced, divergence, gaveUp, cameBack } = counted.failure;
+  return texts([
+    ...describeAlsoFound(counted, record),
+    story && reproduced === false && NOT_REPRODUCED_NOTE,
+    divergence,
+    gaveUp,
+    cameBack && describeRecurrence(cameBack),
+  ]);
+}
+
+function ofFailure(counted: CountedFailure, record: CampaignRecord, results: string): Violation {
+  const { failure, signs } = counted;
+  const { runId } = failure.story ?? failure.smallest ?? {};
+  return {
+    name: nameOf(failure),
+    heading: nameOf(failure) + describeFrequency(failure),
+    story: failure.story?.events ?? [],
+    headline: failure.headline,
+    notes: [
+      ...failureNotes(counted, record),
+      ...signs.map((sign) => describeSymptom(sign, failure, record)),
+      ...describeVariants(counted).map(({ text }) => text),
+    ],
+    links: texts([
+      runId && reportLine(results, runId),
+      runId && isReplayable(record) && `  Debug: ${debugCommand(failure, results, runId)}`,
+      runId && `  Replay: npx --no assay replay ${runArgumentOf(results, runId)}`,
+      failure.unstored && !failure.gaveUp && `  Replay the smallest run so far: ${fromHere(failure.unstored, results)}`,
+    ]),
+  };
+}
+
+function ofCause({ name, runs, shortest }: RunsWithCause, results: string, needsStory: boolean): Violation {
+  const { runId, headline, backend } = shortest;
+  const story = needsStory ? storedStoryOf(join(results, runId)) : [];
+  return {
+    name,
+    heading: `${name} in ${count(runs.length, 'run')}, first in ${rewordForUsers(runs[0]?.title ?? '')}`,
+    story,
+    headline,
+    // The story ends with the first sentence of the headline. The others name the faults and the nodes.
+    notes: texts([story.length > 0 && (splitHeadline(headline, Number.POSITIVE_INFINITY).rest || undefined)]),
+    links: texts([
+      reportLine(results, runId),
+      traitsByName(backend).replayable && `  ${debugLine(results, runId)}`,
+      `  Replay: npx --no assay replay ${runArgumentOf(results, runId)}`,
+    ]),
+  };
+}
+
+/** Empty if the run's folder is gone or damaged: the campaign's record still has the headline. */
+function storedStoryOf(folder: string): readonly string[] {
+  try {
+    const run = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, RUN_RECORD_FILE), 'utf8')));
+    const finding = mainFindingOf(run);
+    return run.story ?? (finding ? checkerStoryOf(finding, 'brief').steps : []);
+  } catch {
+    return [];
+  }
+}
+
+function ofBugs(record: CampaignRecord, bugs: BugsState, results: string): Violation[] {
+  return shownBugs(bugs)
+    .filter(({ verdict }) => verdict === 'invalid')
+    .map((news) => {
+      const { name, runId, replay, bisect, notes } = news;
+      const { headline = '', story = [] } = news.schedules[0] ?? {};
+      const reason = pathArgument(join(pathOfBug(bugs.folder, news), BUG_FILES.reason));
+      return {
+        name,
+        heading: `${describeState(news)}: ${name}`,
+        story,
+        headline,
+        notes: [...new Set([...notes, ...describeBug(news, bugs)])],
+        links: texts([
+          runId && reportLine(results, runId),
+          runId && isReplayable(record) && `  ${debugLine(results, runId)}`,
+          bisect &&
+            `  Bisect: ${bisect}${bisect.includes('make ||') ? `\n${hangingIndent('    ', BISECT_ADVICE, COLUMNS)}` : ''}`,
+          replay &&
+            !record.search?.change &&
+            hangingIndent('  ', `To accept this bug as known, write a reason into ${reason}`, COLUMNS),
+        ]),
+      };
+    });
+}
