@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -14,6 +14,7 @@ import { nightly, sized } from '../support/nightly.js';
 import { expand, isInView, labelsOf } from '../support/report-page.js';
 import { findChromium } from '../support/requirements.js';
 import { sampleCampaign, sampleHunt } from '../unit/results/report/sample-campaign.js';
+import { writeSampleCertificate } from '../unit/results/report/sample-certificate.js';
 import { addLog } from '../unit/results/report/sample-logs.js';
 import { addMessages } from '../unit/results/report/sample-messages.js';
 import { writePbftRun } from '../unit/results/report/sample-pbft-run.js';
@@ -433,6 +434,40 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(Math.abs((await shown(timelineOf(copy))).fromUs - place.fromUs)).toBeLessThanOrEqual(1);
   });
 
+  it("has a certificate's answers on its first screen, and opens folds for a link, a search and printing", async () => {
+    const { folder } = await writeSampleCertificate(mkdtempSync(join(root, 'certified-')));
+    const url = pathToFileURL(folder.file('certificate.html')).href;
+    const { page } = await openUrl(url, { viewport: { width: 1280, height: 800 } });
+    const header = page.locator('header');
+    const contents = page.getByRole('navigation', { name: 'Contents' });
+    expect(await isInView(contents)).toBe(true);
+    expect(await header.textContent()).toMatch(
+      /First failure.*Buildraft.*Profilequick, in the simulator.*Not testedDocker; Membership changes/s,
+    );
+    expect(await header.locator('dd a').first().getAttribute('href')).toBe('../invalid/report.html');
+
+    const isShown = (id: string) => page.locator(`#${id} table`).first().isVisible();
+    const shown = () => Promise.all(['runs', 'build', 'faults'].map(isShown));
+    expect(await shown()).toEqual([false, false, false]);
+    await contents.getByRole('link', { name: 'Runs' }).click();
+    await expect.poll(shown).toEqual([true, false, false]);
+    // A text fragment searches the page as Ctrl-F does.
+    await openUrl(`${url}#:~:text=Digest`, PHONE);
+    await expect.poll(shown).toEqual([false, true, false]);
+    await page.evaluate(expand('details'));
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.viewport.width);
+
+    await openUrl(url);
+    const printsFold = () => page.evaluate("document.querySelector('#faults table').checkVisibility()");
+    expect(await printsFold()).toBe(false);
+    await page.emulateMedia({ media: 'print' });
+    try {
+      expect(await printsFold()).toBe(true);
+    } finally {
+      await page.emulateMedia({ media: null });
+    }
+  });
+
   it('has no barrier that axe-core finds, in light and dark, on a laptop and a phone', async () => {
     const results = join(root, 'accessible');
     const { record } = writeSampleRun(join(results, 'valid'), { verdict: 'valid', seconds: 3 });
@@ -447,12 +482,14 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
       writeFileSync(join(results, id, 'campaign.json'), JSON.stringify(campaign));
       writeFileSync(join(results, id, 'campaign.html'), renderCampaignHtml(campaign));
     }
+    const { folder: certified } = await writeSampleCertificate(join(root, 'certified'));
+    cpSync(certified.path, join(results, 'certified'), { recursive: true });
     const server = await serveResults({ store: new ResultsStore(results), port: 0 });
     try {
       const reports = ['valid', 'invalid', 'unknown', 'pbft'].map((id) => `${id}/report.html`);
       for (const path of sized(
         ['invalid/report.html'],
-        ['', ...reports, 'campaign/campaign.html', 'hunt/campaign.html'],
+        ['', ...reports, 'campaign/campaign.html', 'hunt/campaign.html', 'certified/certificate.html'],
       )) {
         const { page } = await openUrl(`${server.url}${path}`);
         if (reports.includes(path)) await timelineOf(page).waitFor();
@@ -518,7 +555,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
       await page.getByRole('searchbox').fill('stale read');
       expect(await page.locator('[data-row]:visible .anomalies').allTextContents()).toEqual(['stale-read ']);
       await page.getByRole('searchbox').fill('linearizability');
-      expect(await page.locator('[data-row]:visible .broken').allTextContents()).toEqual(['Breaks Linearizability']);
+      expect(await page.locator('[data-row]:visible .broken').allTextContents()).toEqual(['Violated: Linearizability']);
       expect(await page.locator('#count').textContent()).toBe('1 of 3');
       await page.getByRole('button', { name: 'Also show 2 where it held' }).click();
       expect(await page.locator('[data-row]:visible').count()).toBe(3);

@@ -1,6 +1,8 @@
-import { renderCertificateHtml, renderCertificateText, signerOf } from './render-certificate.js';
+import { renderCertificateHtml, renderCertificateText } from './render-certificate.js';
 import { sha256 } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate } from './schema.js';
+import { signerOf } from './seal.js';
+import { hasUnhashedWords, unhashedText } from './unhashed-pages.js';
 
 /** Renderers of a certificate's human-readable pages, by file name. */
 export const CERTIFICATE_PAGES: Readonly<Record<string, (certificate: Certificate) => string>> = {
@@ -22,7 +24,7 @@ export function hashPages(certificate: Certificate): Record<string, string> {
 
 /**
  * Compares a page with its certificate. Certificates from older versions of Assay have no page hashes. For those, the
- * page's text is compared with a fresh rendering, which leaves the HTML's style sheet unchecked.
+ * page's text is compared with what those versions wrote, which leaves the HTML's style sheet unchecked.
  */
 export function comparePage(certificate: Certificate, name: string, bytes: Buffer): 'same' | 'same words' | 'changed' {
   const { pages, digest } = certificate;
@@ -34,11 +36,7 @@ export function comparePage(certificate: Certificate, name: string, bytes: Buffe
     const isOfThis = bytes.includes(digest) && bytes.includes(signerOf(certificate));
     return isOfThis && sha256(drafted) === pages[name] ? 'same' : 'changed';
   }
-  const expected = CERTIFICATE_PAGES[name]?.(certificate) ?? '';
-  if (bytes.equals(Buffer.from(expected))) return 'same';
-  return name === CERTIFICATE_FILES.html && wordsOf(bytes.toString()) === wordsOf(expected) ? 'same words' : 'changed';
-}
-
-function wordsOf(page: string): string {
-  return page.replace(/<style>[^<]*<\/style>|<[^<>]*>|\s/g, '');
+  if (name === CERTIFICATE_FILES.html)
+    return hasUnhashedWords(certificate, bytes.toString()) ? 'same words' : 'changed';
+  return bytes.equals(Buffer.from(unhashedText(certificate))) ? 'same' : 'changed';
 }

@@ -5,6 +5,7 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
 import { suiteSchema } from '../../results/store/suite.js';
 import { testedBuildSchema } from '../../results/store/tested.js';
+import { causesOf } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../../results/verdict/status-alone.js';
 import { byVerdict, countRuns, tallyRowOf } from '../../results/verdict/tally.js';
@@ -59,6 +60,21 @@ export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true)
       ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? []),
     ],
   } satisfies Partial<Certificate>;
+}
+
+/** Each failure once, with the simplest run that shows it. */
+export function certifiedFailuresOf({ runs }: CampaignRecord): NonNullable<Certificate['failures']> {
+  return [false, true].flatMap((isKnown) =>
+    causesOf(runs.filter((run) => run.verdict === 'invalid' && Boolean(run.isKnown) === isKnown)).map(
+      ({ name, runs: alike, shortest: { runId, headline } }) => ({
+        name,
+        runs: alike.length,
+        runId,
+        headline,
+        ...(isKnown && { isKnown }),
+      }),
+    ),
+  );
 }
 
 /** The certificate's one-sentence summary of what was found. It claims no more than the runs show. */

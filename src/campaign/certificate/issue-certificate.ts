@@ -10,7 +10,13 @@ import { describeReleaseAdvice } from '../../results/words/describe-result.js';
 import { nameWithOptions } from '../../results/words/describe-run.js';
 import { changedOptionsOf } from '../../results/words/describe-system.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
-import { caveatsOfCampaign, certificateFactsOf, summarySentenceOf, VERDICT_DISCLAIMERS } from './describe-campaign.js';
+import {
+  caveatsOfCampaign,
+  certificateFactsOf,
+  certifiedFailuresOf,
+  summarySentenceOf,
+  VERDICT_DISCLAIMERS,
+} from './describe-campaign.js';
 import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
@@ -67,6 +73,8 @@ export async function issueCertificate(
     verdict,
     statement: summarySentenceOf(campaign),
     meaning: VERDICT_DISCLAIMERS[verdict],
+    profile: campaign.profile,
+    failures: certifiedFailuresOf(campaign),
     ...(campaign.properties && {
       subject: nameWithOptions(system, changedOptionsOf(campaign)),
       advice: describeReleaseAdvice(campaign, properties),

@@ -4,14 +4,17 @@ import { printable } from '../../core/kernel/printable.js';
 import { shortHash } from '../../core/kernel/program-hash.js';
 import { casesSection } from '../../results/report/campaign/cases-section.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
+import { reportUrlOf } from '../../results/report/campaign/report-link.js';
 import { episodeSourcesSection, SOURCES_HEADING } from '../../results/report/campaign/sources-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
-import { definitionsSection, propertiesSection } from '../../results/report/page/properties-section.js';
+import { definitionsSection, outcomesOf, propertiesSection } from '../../results/report/page/properties-section.js';
+import { foldedSection, mainWithContents, plainSection, type Section } from '../../results/report/page/section.js';
 import { renderPage } from '../../results/report/page/shell.js';
-import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/page/verdict-badge.js';
-import { readableTime } from '../../results/report/page/verdict-banner.js';
+import { VERDICT_WORDS, verdictBadge } from '../../results/report/page/verdict-badge.js';
+import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../../results/store/caveats.js';
+import type { PropertyRow } from '../../results/store/properties.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
@@ -23,13 +26,18 @@ import {
   textSection,
   UNPROMISED_HEADING,
 } from './describe-options.js';
-import { fingerprint, parsePublicLine } from './keys.js';
-import { definitionLines, openingLines, openingMarkup } from './opening.js';
+import { certificateBanner, notTestedOf, openingLines } from './opening.js';
 import type { Certificate } from './schema.js';
+import { signerOf } from './seal.js';
+
+const BUILD = 'Build and adapter';
+const UNLISTED_RUNS = 'randomized runs that found nothing, and repeated runs';
+const HOW_TO_VERIFY =
+  'To check this page and the results, run your own installation of Assay: assay verify certificate.json';
 
 /** Renders the certificate as plain text, for an email or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
-  const { caveats = [], faults, notTested, runs } = withPlainNames(certificate);
+  const { caveats = [], faults, failures = [], runs } = certificate;
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
   const lines = [
@@ -41,6 +49,13 @@ export function renderCertificateText(certificate: Certificate): string {
     ...caveats,
     '',
     ...rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`),
+    ...textSection(
+      'Failures',
+      failures.flatMap(({ name, runs: times, headline, runId }) => [
+        `${name} in ${count(times, 'run')}, such as ${runId}`,
+        `  ${headline}`,
+      ]),
+    ),
     ...testedScopeLines(certificate),
     '',
     'Faults',
@@ -51,26 +66,23 @@ export function renderCertificateText(certificate: Certificate): string {
     ...textSection('The properties in detail', certificate.properties?.flatMap(definitionLines) ?? []),
     ...textSection(SUITE_HEADING, caseLines(certificate.conformance, { hasRules: true })),
     ...textSection(SOURCES_HEADING, certificate.sources?.map(describeSource) ?? []),
-    ...textSection('Not tested', notTested),
+    ...textSection('Not tested', notTestedOf(certificate)),
     ...textSection(
       BUILD,
       buildRows(certificate).map(([name, hash]) => `${hash}  ${name}`),
     ),
     '',
-    runsHeading(certificate),
-    ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${title}, seed ${seed}`),
+    isEveryRunListed(certificate) ? 'Runs' : `Runs (not listed: ${UNLISTED_RUNS})`,
+    ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${rewordForUsers(title)}, seed ${seed}`),
     '',
-    howToVerify(certificate),
+    HOW_TO_VERIFY,
     '',
   ];
-  return certificate.pages ? printable(lines.join('\n')) : lines.join('\n');
+  return printable(lines.join('\n'));
 }
 
-/** A certificate without `pages` keeps the stored names, because its pages are verified by comparing their text. */
-function withPlainNames(certificate: Certificate): Certificate {
-  if (certificate.pages === undefined) return certificate;
-  const runs = certificate.runs.map((run) => ({ ...run, title: rewordForUsers(run.title) }));
-  return { ...certificate, runs, notTested: certificate.notTested.map(rewordForUsers) };
+function definitionLines(row: PropertyRow): string[] {
+  return [`${row.name}: ${row.statement}${row.link ? ` (${row.link})` : ''}`, `  ${outcomesOf(row)}`];
 }
 
 function caveatLines(caveats: Caveats): string[] {
@@ -85,62 +97,106 @@ function caveatLines(caveats: Caveats): string[] {
 
 /** The certificate as one page without a script. */
 export function renderCertificateHtml(certificate: Certificate): string {
-  const word = VERDICT_WORDS[certificate.verdict];
-  const { caveats = [], faults, notTested, runs, properties } = withPlainNames(certificate);
-  const limits = html`<p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}`;
+  const { system, verdict, properties = [], excused, conformance, sources } = certificate;
+  const sections = [
+    failuresSection(certificate),
+    propertiesSection(properties),
+    leftOutSection(certificate),
+    limitsSection(certificate),
+    excused && caveatsSection(excused),
+    casesSection(conformance),
+    faultsSection(certificate),
+    optionsSection(certificate),
+    episodeSourcesSection(sources),
+    buildSection(certificate),
+    definitionsSection(properties),
+    runsSection(certificate),
+  ];
   return renderPage({
-    isVerbatim: properties === undefined,
-    title: `Certificate: ${certificate.system}, ${word.toLowerCase()}`,
-    body: html`<header class="verdict ${certificate.verdict}${properties && ' brief'}"><div class="column">
-<p class="eyebrow"><span><b>Assay</b> certificate</span><time datetime="${certificate.startedAt}">${readableTime(certificate.startedAt)}</time></p>
-<h1>${verdictSign(certificate.verdict)}<span>${word}</span></h1>
-${properties ? openingMarkup(certificate) : html`<p class="lead">${certificate.statement}</p>${limits}`}
-</div></header>
-<main class="column">${properties && html`${propertiesSection(properties)}<section id="limits"><h2>Limits</h2>${limits}</section>`}${casesSection(certificate.conformance, { isOpen: true })}
-<section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>${scopeSections(certificate)}
-<section id="faults"><h2>Faults</h2>${table(
-      ['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'],
-      faults.map(({ kind, injected, confirmed, acknowledged }) => [
-        kind,
-        grouped(injected),
-        grouped(confirmed),
-        grouped(acknowledged),
-      ]),
-    )}</section>${episodeSourcesSection(certificate.sources)}${certificate.excused && caveatsSection(certificate.excused)}
-${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}${certificate.build && html`<section id="build"><h2>${BUILD}</h2>${table(['Part', 'Hash'], buildRows(certificate))}</section>`}${definitionsSection(properties ?? [])}
-<section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
-      (run) =>
-        html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,
-    )}</tbody></table></section>
-</main>
-<footer class="column">${howToVerify(certificate)}</footer>`,
+    title: `Certificate: ${system}, ${VERDICT_WORDS[verdict].toLowerCase()}`,
+    body: html`${certificateBanner(certificate)}
+${mainWithContents(sections)}
+<footer class="column"><a href="${CAMPAIGN_FILES.html}">The campaign’s page</a> has more on each run. ${HOW_TO_VERIFY}</footer>`,
   });
 }
 
-function scopeSections(certificate: Certificate): Markup | undefined {
-  if (!certificate.options) return undefined;
-  const rows = optionRows(certificate).map(([flag, tried, others]) => [flag, tried, others || 'none']);
-  const checks = skippedCheckLines(certificate).map((line) => html`<li>${line}</li>`);
-  return html`<section id="options"><h2>Options</h2><p>Each value was tried in at least one run, but not in every combination.</p>${table(['Option', 'Tried', 'Not tried'], rows)}</section>
-${checks.length === 0 ? undefined : html`<section id="unpromised"><h2>${UNPROMISED_HEADING}</h2><ul>${checks}</ul></section>`}`;
+function failuresSection({ failures = [] }: Certificate): Section | undefined {
+  if (failures.length === 0) return undefined;
+  const rows = failures.map(
+    ({ name, headline, runId, runs, isKnown }) =>
+      html`<tr><th scope="row"><a href="${reportUrlOf(runId)}">${name}</a>${isKnown ? ' (known)' : ''}<div class="checkfacts">${headline}</div></th><td class="number" data-label="runs">${grouped(runs)}</td></tr>`,
+  );
+  return plainSection(
+    { id: 'failures', title: 'Failures' },
+    html`<table class="stack"><thead><tr><th scope="col">What a run broke first, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`,
+  );
 }
 
-const BUILD = 'Build and adapter';
+function leftOutSection(certificate: Certificate): Section {
+  const unchecked = (certificate.properties ?? [])
+    .filter(({ status }) => status === 'unchecked' || status === 'undecided')
+    .map(({ name, summary }) => `${name} (${summary.replace(/^not checked: /, '')})`);
+  const gaps = [...notTestedOf(certificate), ...unchecked];
+  const checks = skippedCheckLines(certificate);
+  return plainSection({ id: 'left-out', title: 'Not tested' }, [
+    gaps.length > 0 ? list(gaps) : undefined,
+    checks.length > 0 ? html`<h3>${UNPROMISED_HEADING}</h3>${list(checks)}` : undefined,
+    gaps.length + checks.length === 0 ? html`<p>Nothing that this profile covers.</p>` : undefined,
+  ]);
+}
+
+function limitsSection({ meaning, caveats = [] }: Certificate): Section {
+  return plainSection(
+    { id: 'limits', title: 'Limits' },
+    [meaning, ...caveats].map((text) => html`<p>${text}</p>`),
+  );
+}
+
+function faultsSection({ faults }: Certificate): Section {
+  const sum = (figure: 'injected' | 'confirmed'): number => faults.reduce((all, fault) => all + fault[figure], 0);
+  const rows = faults.map(({ kind, injected, confirmed, acknowledged }) => [
+    kind,
+    ...[injected, confirmed, acknowledged].map((figure) => grouped(figure)),
+  ]);
+  return foldedSection(
+    { id: 'faults', title: 'Faults', gist: `${grouped(sum('confirmed'))} of ${grouped(sum('injected'))} confirmed` },
+    table(['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'], rows),
+  );
+}
+
+function optionsSection(certificate: Certificate): Section | undefined {
+  const { options } = certificate;
+  if (!options) return undefined;
+  const rows = optionRows(certificate).map(([flag, tried, others]) => [flag, tried, others || 'none']);
+  const varied = options.filter(({ tried }) => tried.length > 1).length;
+  return foldedSection(
+    { id: 'options', title: 'Options', gist: `${grouped(varied)} of ${grouped(options.length)} varied` },
+    html`<p>Each value was tried in at least one run, but not in every combination.</p>${table(['Option', 'Tried', 'Not tried'], rows)}`,
+  );
+}
+
+function buildSection(certificate: Certificate): Section {
+  const parts = buildRows(certificate);
+  return foldedSection(
+    { id: 'build', title: 'Build and signature', gist: `signed by ${signerOf(certificate)}` },
+    html`${table(['Fact', 'Value'], rowsOf(certificate))}${parts.length > 0 ? html`<h3>${BUILD}</h3>${table(['Part', 'Hash'], parts)}` : undefined}`,
+  );
+}
+
+function runsSection(certificate: Certificate): Section {
+  const rows = certificate.runs.map(
+    ({ id, verdict, title, seed }) =>
+      html`<tr><td class="nowrap">${verdictBadge(verdict)}</td><th scope="row"><a href="${reportUrlOf(id)}">${rewordForUsers(title)}</a></th><td class="number" data-label="seed">${seed}</td></tr>`,
+  );
+  return foldedSection(
+    { id: 'runs', title: 'Runs', gist: `${grouped(rows.length)} of ${grouped(certificate.totals.runs)} have a report` },
+    html`${isEveryRunListed(certificate) ? undefined : html`<p class="lede">The list leaves out ${UNLISTED_RUNS}.</p>`}
+<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${rows}</tbody></table>`,
+  );
+}
 
 function buildRows({ build }: Certificate): Row[] {
   return Object.entries(build?.parts ?? {}).map(([name, hash]) => [name, shortHash(hash).replace(/^\w+:/, '')]);
-}
-
-/** Do not reword the text for a certificate without `pages`: its pages are verified by comparing their text. */
-function howToVerify({ pages }: Certificate): string {
-  return pages === undefined
-    ? 'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json'
-    : 'To check this page and the results, run your own installation of Assay: assay verify certificate.json';
-}
-
-/** The fingerprint of the key that signed the certificate, or "nobody". */
-export function signerOf({ signature }: Certificate): string {
-  return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
 }
 
 type Row = [name: string, value: string];
@@ -173,11 +229,8 @@ function rowsOf(certificate: Certificate): Row[] {
   return rows.filter((row): row is Row => row[1] !== undefined);
 }
 
-/** The heading of the list of runs: "Runs", or a longer one if the list is incomplete. */
-function runsHeading({ runs, totals }: Certificate): string {
-  return runs.length < totals.runs
-    ? 'Runs (not listed: randomized runs that found nothing, and repeated runs)'
-    : 'Runs';
+function isEveryRunListed({ runs, totals }: Certificate): boolean {
+  return runs.length >= totals.runs;
 }
 
 function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {
@@ -189,4 +242,8 @@ function table(heads: readonly string[], rows: readonly (readonly string[])[]): 
     ([first, ...others]) =>
       html`<tr><th scope="row">${first}</th>${others.map((value, index) => html`<td data-label="${heads[index + 1]}">${value}</td>`)}</tr>`,
   )}</tbody></table>`;
+}
+
+function list(items: readonly string[]): Markup {
+  return html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
 }

@@ -36,6 +36,19 @@ export const certificateSchema = z
     meaning: z.string().describe('The limits of this verdict.'),
     subject: z.string().optional().describe('The system with the options that it was given.'),
     advice: z.string().optional().describe('What to conclude for a release. Absent in certificates of older versions.'),
+    profile: z.string().optional().describe('How much testing was required. Absent in certificates of older versions.'),
+    failures: z
+      .array(
+        z.object({
+          name: z.string(),
+          runs: countSchema.describe('The runs that had this failure first.'),
+          runId: z.string().describe('The simplest of these runs.'),
+          headline: z.string().describe('What happened in that run.'),
+          isKnown: z.boolean().optional().describe('Whether the failure was accepted as known.'),
+        }),
+      )
+      .optional()
+      .describe('The most frequent first, and known failures last. Absent in certificates of older versions.'),
     properties: z
       .array(propertyRowSchema)
       .optional()

@@ -2,7 +2,7 @@ import { type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { parseRecord } from '../../results/store/parse-record.js';
-import { formatPublicKey, parsePublicLine } from './keys.js';
+import { fingerprint, formatPublicKey, parsePublicLine } from './keys.js';
 import { sha256 } from './run-files.js';
 import { type Certificate, type CertificateContent, certificateSchema } from './schema.js';
 
@@ -17,6 +17,11 @@ export function seal(content: CertificateContent, privateKey?: KeyObject): Certi
 /** The canonical text of `certificate.json`. The same values in any other formatting count as a change. */
 export function certificateText(certificate: Certificate): string {
   return `${JSON.stringify(certificate, null, 2)}\n`;
+}
+
+/** The fingerprint of the key that signed the certificate, or "nobody". */
+export function signerOf({ signature }: Certificate): string {
+  return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
 }
 
 export interface CheckedCertificate {

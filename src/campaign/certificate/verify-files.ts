@@ -187,6 +187,15 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
       `${name}: the certificate has ${short(certified)}, but ${CAMPAIGN_FILES.json} has ${short(recorded)}.`,
     );
   }
+  const { profile = campaign.profile, failures = [] } = certificate;
+  if (profile !== campaign.profile)
+    changes.push(`profile: the certificate has ${short(profile)}, but ${CAMPAIGN_FILES.json} has ${campaign.profile}.`);
+  // Another version may group the runs differently, so only each failure's example is compared.
+  for (const { runId, headline, isKnown = false } of failures) {
+    const run = campaign.runs.find((each) => each.runId === runId && each.verdict === 'invalid');
+    if (run?.headline !== headline || Boolean(run.isKnown) !== isKnown)
+      changes.push(`failures: the certificate and ${CAMPAIGN_FILES.json} differ on ${short(runId)}.`);
+  }
   // Only the counts are compared, because another version may word a row differently.
   const names = [...(certificate.properties ?? []), ...(campaign.properties ?? []).filter(({ runs }) => runs.broken)];
   for (const name of new Set(names.map((each) => each.name))) {

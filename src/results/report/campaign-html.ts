@@ -4,7 +4,6 @@ import { formatDuration } from '../../core/kernel/units.js';
 import { suiteOf } from '../properties/cases.js';
 import { propertiesOfCampaign } from '../properties/table.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
-import { REPORT_FILE } from '../store/results.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
 import { verdictForCi } from '../verdict/known.js';
@@ -15,7 +14,7 @@ import { notTestedOf } from '../words/describe-result.js';
 import { sourceRows } from '../words/describe-sources.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
-import { bugsSection } from './campaign/bugs-section.js';
+import { bugsSection, nightsSection } from './campaign/bugs-section.js';
 import { casesSection } from './campaign/cases-section.js';
 import { caveatsSection } from './campaign/caveats-section.js';
 import { changeSection } from './campaign/change-section.js';
@@ -32,6 +31,7 @@ import { testedSection } from './campaign/tested-section.js';
 import { coverageTables } from './page/coverage-tables.js';
 import { html, type Markup } from './page/markup.js';
 import { definitionsSection, propertiesSection } from './page/properties-section.js';
+import { foldedSection, mainWithContents, plainSection, type Section } from './page/section.js';
 import { renderPage } from './page/shell.js';
 import { unusualPart } from './page/unusual-section.js';
 import { verdictBadge } from './page/verdict-badge.js';
@@ -43,28 +43,37 @@ import { verdictBadge } from './page/verdict-badge.js';
 export function renderCampaignHtml(campaign: CampaignRecord): string {
   const what = isCertification(campaign) ? `${campaign.profile} campaign` : kindOf(campaign).noun;
   const properties = propertiesOfCampaign(campaign);
+  const sections = [
+    changeSection(campaign),
+    propertiesSection(properties, { foldsUnbroken: verdictForCi(campaign) === 'invalid' }),
+    bugsSection(campaign),
+    causesSection(campaign),
+    failuresSection(campaign),
+    testedSection(campaign),
+    nightsSection(campaign),
+    knownFailuresSection(campaign),
+    leftOutSection(campaign),
+    caveatsSection(caveatsOf(campaign)),
+    casesSection(suiteOf(campaign)),
+    limitsSection(campaign),
+    tallySection(campaign),
+    episodeSourcesSection(sourceRows(campaign)),
+    reachSection(campaign),
+    assertionsSection(campaign),
+    functionsSection(campaign),
+    definitionsSection(properties),
+    runsSection(campaign),
+  ];
   return renderPage({
     title: `${verdictWordOf(campaign)}: ${campaign.system}, ${what} (seed ${campaign.seed})`,
     body: html`${campaignBanner(campaign)}
-<main class="column">${propertiesSection(properties, { foldsUnbroken: verdictForCi(campaign) === 'invalid' })}
-${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
-${causesSection(campaign)}${changeSection(campaign)}
-${casesSection(suiteOf(campaign))}${testedSection(campaign)}
-${knownFailuresSection(campaign)}
-${episodeSourcesSection(sourceRows(campaign))}
-${limitsSection(campaign)}${leftOutSection(campaign)}
-${caveatsSection(caveatsOf(campaign))}
-${tallySection(campaign)}
-${reachSection(campaign)}
-${assertionsSection(campaign)}${functionsSection(campaign)}
-${definitionsSection(properties)}${runsSection(campaign)}
-</main>
+${mainWithContents(sections)}
 <footer class="column">Written by Assay. This file loads nothing from the network. Links to runs work only while the run folders are next to the campaign’s folder.</footer>`,
   });
 }
 
 /** The violations of the listed runs: each cause once, with the shortest run that shows it. */
-function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
+function causesSection({ runs, since }: CampaignRecord): Section | undefined {
   const changes = since && describeChanges(since);
   const causes = causesOf(runs.filter(({ isKnown }) => !isKnown)).filter(({ verdict }) => verdict === 'invalid');
   if (causes.length === 0 && changes === undefined) return undefined;
@@ -73,10 +82,13 @@ function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
 <th scope="row"><a href="${reportUrlOf(shortest.runId)}">${name}</a><div class="checkfacts">${headlineOf(shortest)}</div>${foldedCommand('repeat this run', shortest.replay)}</th>
 <td class="number" data-label="runs">${grouped(alike.length)}</td></tr>`,
   );
-  return html`<section id="causes"><h2>Causes</h2>
-${changes === undefined ? undefined : html`<p>${changes}</p>`}
-${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}
-${causes.map(({ name, shortest }) => unusualPart(shortest.unusual, name))}</section>`;
+  const unusual = causes.flatMap(({ name, shortest }) => unusualPart(shortest.unusual, name) ?? []);
+  return plainSection(
+    { id: 'causes', title: 'Failures' },
+    html`${changes === undefined ? undefined : html`<p>${changes}</p>`}
+${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Failure, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}
+${unusual.length > 0 ? html`<details class="proof"><summary>What is unusual in these runs</summary>${unusual}</details>` : undefined}`,
+  );
 }
 
 function headlineOf(run: CampaignRun): string {
@@ -97,17 +109,19 @@ function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
 }
 
 /** What cannot be tested, and the runs for which there was no time. */
-function leftOutSection(campaign: CampaignRecord): Markup | undefined {
+function leftOutSection(campaign: CampaignRecord): Section | undefined {
   const leftOut = notTestedOf(campaign);
   const noTime = campaign.budget?.leftOut ?? [];
   if (leftOut.length + noTime.length === 0) return undefined;
-  return html`<section id="left-out"><h2>Not tested</h2>
-${leftOut.length === 0 ? undefined : html`<ul>${leftOut.map((reason) => html`<li>${reason}</li>`)}</ul>`}
-${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${rewordForUsers(title)}</li>`)}</ul></details>`}</section>`;
+  return plainSection(
+    { id: 'left-out', title: 'Not tested' },
+    html`${leftOut.length === 0 ? undefined : html`<ul>${leftOut.map((reason) => html`<li>${reason}</li>`)}</ul>`}
+${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${rewordForUsers(title)}</li>`)}</ul></details>`}`,
+  );
 }
 
 /** The coverage of all runs together. */
-function reachSection(campaign: CampaignRecord): Markup | undefined {
+function reachSection(campaign: CampaignRecord): Section | undefined {
   const { reach } = campaign;
   if (reach === undefined) return undefined;
   const rows = reach.classes.map(({ runs: reachedBy, example, ...reached }) => ({
@@ -120,12 +134,15 @@ function reachSection(campaign: CampaignRecord): Markup | undefined {
   const made = countRuns(tallyOf(campaign));
   const traced =
     reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
-  return html`<section id="reach"><h2>What the runs reached</h2>
-<p class="lede">Assay counted these coverage points in the ${reach.ofMessages ? 'messages between the nodes' : 'nodes’ traces'} of ${traced}. A point that no run reached is untested${reach.ofMessages ? ', unless it happened without a message that proves it' : undefined}.</p>
-${coverageTables(rows, { open: true, where: 'Runs' })}</section>`;
+  const gist = `${grouped(rows.filter(({ times }) => times > 0).length)} of ${count(rows.length, 'coverage point')} reached`;
+  return foldedSection(
+    { id: 'reach', title: 'Coverage', gist },
+    html`<p class="lede">Assay counted these coverage points in the ${reach.ofMessages ? 'messages between the nodes' : 'nodes’ traces'} of ${traced}. A point that no run reached is untested${reach.ofMessages ? ', unless it happened without a message that proves it' : undefined}.</p>
+${coverageTables(rows, { open: true, where: 'Runs' })}`,
+  );
 }
 
-function runsSection({ runs }: CampaignRecord): Markup | undefined {
+function runsSection({ runs }: CampaignRecord): Section | undefined {
   if (runs.length === 0) return undefined;
   const rows = runs.map(
     (run) => html`<tr><td>${runBadges(run)}</td>
@@ -134,6 +151,8 @@ function runsSection({ runs }: CampaignRecord): Markup | undefined {
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,
   );
-  return html`<section id="runs"><h2>Runs with a report</h2>
-<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th><th scope="col" class="number">Acknowledged</th><th scope="col" class="number">Duration</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+  return foldedSection(
+    { id: 'runs', title: 'Runs', gist: `${grouped(runs.length)} with a report` },
+    html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th><th scope="col" class="number">Acknowledged</th><th scope="col" class="number">Duration</th></tr></thead><tbody>${rows}</tbody></table>`,
+  );
 }

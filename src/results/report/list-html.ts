@@ -9,7 +9,7 @@ import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
 import { hasTestedLittle, LITTLE_TESTED } from '../words/describe-result.js';
 import { describeScenario, nameWithOptions } from '../words/describe-run.js';
 import { changedOptionsOf, optionsInTitle } from '../words/describe-system.js';
-import { bugsSection } from './campaign/bugs-section.js';
+import { bugFolderSection } from './campaign/bugs-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
 import { type ListedFindings, listedFindingsOf } from './list-findings.js';
@@ -49,7 +49,7 @@ function bugSections(entries: readonly ListEntry[]): Markup[] {
   });
   return [...groupBy(nights, ({ bugs, system }) => `${system} ${bugs.folder}`).values()]
     .flatMap((alike) => alike.slice(0, 1))
-    .map(({ bugs, system }) => bugsSection(bugs, `Bugs of ${system}: ${describeBugChanges(bugs)}`, linkTo, false));
+    .map(({ bugs, system }) => bugFolderSection(bugs, `Bugs of ${system}: ${describeBugChanges(bugs)}`, linkTo));
 }
 
 /** So many of a campaign's runs are in sight at first. If it has more, these are only failing ones. */
@@ -158,7 +158,7 @@ function failureNames({ anomalies, broken }: ListedFindings, { ids }: Listing): 
       : html`<span>${name}</span> `,
   );
   if (links.length === 0) return undefined;
-  return html`<div class="anomalies">${links}</div>${broken.length > 0 ? html`<div class="broken">Breaks ${broken.join(', ')}</div>` : undefined}`;
+  return html`<div class="anomalies">${links}</div>${broken.length > 0 ? html`<div class="broken">Violated: ${broken.join(', ')}</div>` : undefined}`;
 }
 
 function files(entry: ListEntry, href: (file: string) => string, isServed: boolean): Markup | undefined {

@@ -55,11 +55,11 @@ export function renderSummary(campaign: CampaignRecord): string {
   const blocks: Block[] = [
     bugs ? `## Bugs: ${describeBugChanges(bugs)}` : `## ${plain(system)}`,
     `**${verdict}.** ${plain(sentences.filter(Boolean).join(' '))}`,
+    ...changeLines(campaign, MOST_CHANGED_FUNCTIONS).map(plain),
     ...[describeMemoryWarning(campaign), describeAllNights(campaign)].map((text) => text && plain(text)),
     propertiesTable(propertiesOfCampaign(campaign)),
     plain(describeScope(campaign)),
     ...suiteBlocks(campaign),
-    ...changeLines(campaign, MOST_CHANGED_FUNCTIONS).map(plain),
     ...(bugs
       ? shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) ? [] : bugBlocks(news, bugs)))
       : failureBlocks(campaign)),

@@ -59,18 +59,19 @@ export function describeSetAside(campaign: CampaignRecord): string | undefined {
 export function describeReleaseAdvice(campaign: CampaignRecord, rows: readonly PropertyRow[]): string {
   const having = (status: PropertyRow['status']) => rows.filter((row) => row.status === status).map(({ name }) => name);
   const verdict = verdictForCi(campaign);
-  if (verdict === 'invalid') return `Do not ship this build: it breaks ${enumerated(having('broken')) || 'a check'}.`;
+  const broken = enumerated(having('broken').map((name) => `“${name}”`));
+  if (verdict === 'invalid') return `Do not ship this build: it violates ${broken || 'a check'}.`;
   if (verdict === 'unknown') return 'Do not ship on this result: the runs allow no verdict.';
   const warnings = caveatRows(caveatsOf(campaign)).warnings.length;
   const steps = [
     ...(isCertification(campaign) && campaign.profile === 'quick' ? ['run the longer `--profile standard`'] : []),
     ...(warnings > 0 ? [`read the ${warnings > 1 ? `${grouped(warnings)} warnings` : 'warning'}`] : []),
-    'weigh what was not checked',
+    'weigh what was not tested',
   ];
   const lead =
     campaign.verdict === 'valid'
       ? 'These tests found nothing wrong with this build'
-      : `This build breaks ${enumerated(having('broken'))}, in ways that were accepted as known`;
+      : `This build violates ${broken}, in ways that were accepted as known`;
   return `${lead}. Before you ship, ${enumerated(steps)}.`;
 }
 

@@ -1,6 +1,6 @@
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
-import { judgedRuns, sumByBackend, sumCounts } from '../report/campaign/sum-counts.js';
+import { judgedRuns, leaderChangesOf, sumByBackend, sumCounts } from '../report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 
 /** Says what the runs of a certification or a proof did. Unknown runs do not count. Undefined if no other is left. */
@@ -8,7 +8,8 @@ export function describeTested(campaign: CampaignRecord): string | undefined {
   const { words = LEADER_WORDS } = campaign;
   const judged = judgedRuns(campaign);
   if (judged.length === 0) return undefined;
-  const { operations, confirmed, faults, leaderChanges } = sumCounts(judged);
+  const { operations, confirmed, faults } = sumCounts(judged);
+  const leaderChanges = leaderChangesOf(campaign);
   const kinds = faults.filter((each) => each.confirmed > 0).length;
   const steps = judged.reduce((sum, { judgedSteps }) => sum + judgedSteps, 0);
   const parts = [

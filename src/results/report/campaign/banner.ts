@@ -5,10 +5,13 @@ import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { BUG_REPLAY_PROFILE } from '../../store/bugs.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
+import { caveatsOf } from '../../verdict/caveats.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
 import { describeKnownRuns, verdictForCi } from '../../verdict/known.js';
 import { byVerdict, countRuns, describeReasons, describeStop, tallyOf } from '../../verdict/tally.js';
+import { runsOfUnaccepted } from '../../verdict/with-bugs.js';
 import { describeBugChanges } from '../../words/describe-bugs.js';
+import { caveatRows, describeToReview } from '../../words/describe-caveats.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../../words/describe-faults-tested.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { hasTestedLittle, LITTLE_TESTED } from '../../words/describe-result.js';
@@ -19,7 +22,11 @@ import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
 import { leadParagraphs, readableTime, systemLabel } from '../page/verdict-banner.js';
 import { foldedCommand } from './folded-command.js';
 import { isCertification, kindOf } from './kind.js';
-import { judgedRuns, sumCounts } from './sum-counts.js';
+import { reportUrlOf } from './report-link.js';
+import { judgedRuns, leaderChangesOf, sumCounts } from './sum-counts.js';
+
+/** The section "What was tested" has all kinds. */
+const LONGEST_FAULTS = 80;
 
 /** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
 export function verdictWordOf(campaign: CampaignRecord): string {
@@ -41,15 +48,36 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
   ];
   const system = systemLabel(campaign.system, campaign);
   const [opening, ...others] = [bugs && `Bugs: ${describeBugChanges(bugs)}.`, ...narrative(campaign)].filter(Boolean);
-  const faults = campaign.properties && describeFaultsTested(confirmedFaultsOf(campaign));
+  const faults = campaign.properties && describeFaultsTested(confirmedFaultsOf(campaign), LONGEST_FAULTS);
   return html`<header class="verdict ${mark === 'warning' ? 'unknown' : mark} brief"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> ${kindOf(campaign).noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(mark)}<span>${verdictWordOf(campaign)}</span></h1>
 ${leadParagraphs([opening])}${others.map((text) => html`\n<p class="lead">${text}</p>`)}
-<p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}${faults && `. ${faults}`}</p>
+${leadingLinks(campaign)}<p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}${faults && `. ${faults}`}</p>
 <dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${kindOf(campaign).noun}`, campaign.command)}
 </div></header>`;
+}
+
+/** Links to what the reader should look at first. */
+function leadingLinks(campaign: CampaignRecord): Markup | undefined {
+  const runId = verdictForCi(campaign) === 'invalid' ? firstFailingRunOf(campaign) : undefined;
+  const caveats = caveatsOf(campaign);
+  const { warnings } = caveatRows(caveats);
+  const toReview = [describeToReview(caveats), warnings.length > 0 && count(warnings.length, 'warning')].filter(
+    Boolean,
+  );
+  const links = [
+    ...(runId ? [html`<a href="${reportUrlOf(runId)}">Open the report of the first failure</a>`] : []),
+    ...(toReview.length > 0 ? [html`<a href="#findings">${toReview.join(', and ')}</a>`] : []),
+  ];
+  return links.length > 0 ? html`<p class="next">${links}</p>\n` : undefined;
+}
+
+function firstFailingRunOf({ bugs, runs, failures: [failure] = [] }: CampaignRecord): string | undefined {
+  const [ofBug] = bugs ? Object.values(runsOfUnaccepted(bugs)).flat() : [];
+  const listed = runs.find(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
+  return ofBug ?? listed?.runId ?? (failure?.story ?? failure?.smallest)?.runId;
 }
 
 type Figure = [label: string, value: string];
@@ -60,14 +88,21 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
   const ofRuns = Object.entries({ runs: countRuns(tally), ...byVerdict(tally) }).map(
     ([label, runs]): Figure => [label, grouped(runs)],
   );
-  if (search) return [...ofRuns, ['operations', grouped(search.operations)], ['faults', grouped(search.faults)]];
+  if (search) {
+    const confirmed = confirmedFaultsOf(campaign).reduce((sum, each) => sum + each.confirmed, 0);
+    // Older versions counted only the injected faults.
+    const faults: Figure = search.faultKinds
+      ? ['faults confirmed', `${grouped(confirmed)} of ${grouped(search.faults)}`]
+      : ['faults', grouped(search.faults)];
+    return [...ofRuns, ['operations', grouped(search.operations)], faults];
+  }
   const sums = sumCounts(judgedRuns(campaign));
   return [
     ...ofRuns,
     ['operations', grouped(sums.operations)],
     ['acknowledged under faults', grouped(sums.acknowledgedUnderFaults)],
     ['faults confirmed', `${grouped(sums.confirmed)} of ${grouped(sums.injected)}`],
-    [pluralOf(words.change), grouped(sums.leaderChanges)],
+    [pluralOf(words.change), grouped(leaderChangesOf(campaign))],
   ];
 }
 
@@ -87,7 +122,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
     const first = run ?? (failure && { ...failure, title: `run ${grouped(failure.firstRun)}` });
     return [
       // The rest of a run's headline is told with its failure.
-      ...(first ? [splitHeadline(first.headline).headline] : []),
+      ...(first ? [splitHeadline(first.headline, Number.POSITIVE_INFINITY).headline] : []),
       sentences(
         `${grouped(invalid)} of ${all} found a violation.`,
         ...(first

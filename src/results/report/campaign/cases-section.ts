@@ -1,6 +1,7 @@
 import type { CaseRow, SuiteState } from '../../store/suite.js';
 import { CASE_WORDS, describeCaseEnd, describeCases, listedCases, SUITE_HEADING } from '../../words/describe-suite.js';
-import { html, type Markup } from '../page/markup.js';
+import { html } from '../page/markup.js';
+import { foldedSection, type Section } from '../page/section.js';
 import { type Mark, verdictBadge } from '../page/verdict-badge.js';
 
 const MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
@@ -12,13 +13,18 @@ const MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
 };
 
 /** The cases of the conformance suite, each with its rule and its result. */
-export function casesSection(suite: SuiteState | undefined, { isOpen = false } = {}): Markup | undefined {
+export function casesSection(suite: SuiteState | undefined): Section | undefined {
   if (!suite) return undefined;
   const rows = listedCases(suite).map(
     (row) => html`<tr><td class="nowrap">${verdictBadge(MARKS[row.result], CASE_WORDS[row.result])}</td>
 <th scope="row">${row.name}<div class="checkfacts">${describeCaseEnd(row)}</div></th>
 <td data-label="rule">${row.rule}</td><td class="nowrap" data-label="section">${row.section}</td></tr>`,
   );
-  const table = html`<details${isOpen ? html` open` : undefined}><summary>The cases</summary><table class="stack"><thead><tr><th scope="col">Result</th><th scope="col">Case</th><th scope="col">Rule</th><th scope="col">Section</th></tr></thead><tbody>${rows}</tbody></table></details>`;
-  return html`<section id="cases"><h2>${SUITE_HEADING}</h2><p>${describeCases(suite)}</p>${rows.length > 0 ? table : undefined}</section>`;
+  const table = html`<table class="stack"><thead><tr><th scope="col">Result</th><th scope="col">Case</th><th scope="col">Rule</th><th scope="col">Section</th></tr></thead><tbody>${rows}</tbody></table>`;
+  return rows.length > 0
+    ? foldedSection({ id: 'cases', title: SUITE_HEADING, gist: describeCases(suite) }, table)
+    : foldedSection(
+        { id: 'cases', title: SUITE_HEADING, gist: 'no case was played' },
+        html`<p>${describeCases(suite)}</p>`,
+      );
 }

@@ -9,15 +9,21 @@ import { splitHeadline } from '../../words/headline.js';
 import { withoutNpxDownload } from '../../words/stored-command.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
+import { foldedSection, plainSection, type Section } from '../page/section.js';
 import { unusualPart } from '../page/unusual-section.js';
 import { foldedCommand } from './folded-command.js';
 import { reportUrlOf } from './report-link.js';
 
 /** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
-export function failuresSection(record: CampaignRecord): Markup | undefined {
+export function failuresSection(record: CampaignRecord): Section | undefined {
   const failures = byCause(record);
   if (failures.length === 0) return undefined;
-  return html`<section id="failures"><h2>${record.bugs ? 'The violations before shrinking' : count(failures.length, 'failure')}</h2>${failures.map((each) => failurePart(each, record))}</section>`;
+  const body = failures.map((each) => failurePart(each, record));
+  if (!record.bugs) return plainSection({ id: 'failures', title: count(failures.length, 'failure') }, body);
+  // The bugs above tell the same more briefly, unless a violation belongs to none of them.
+  const isOpen = record.bugs.unexplained.length > 0 || record.bugs.news.length === 0;
+  const gist = failures.map(({ failure }) => nameOf(failure)).join(', ');
+  return foldedSection({ id: 'failures', title: 'Violations before shrinking', gist, isOpen }, body);
 }
 
 function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
@@ -42,5 +48,5 @@ function replayPart(command: string): Markup {
 
 function signPart(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): Markup {
   const runId = sign.smallest?.runId;
-  return html`<p>${describeSymptom(sign, cause, record)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportUrlOf(runId)}">Open its report</a>.`}</p>`;
+  return html`<p>${describeSymptom(sign, cause, record)} ${splitHeadline(sign.headline, Number.POSITIVE_INFINITY).headline}${runId && html` <a href="${reportUrlOf(runId)}">Open its report</a>.`}</p>`;
 }

@@ -17,6 +17,7 @@ import {
   type UncoveredFile,
 } from '../../words/describe-gaps.js';
 import { html, type Markup } from '../page/markup.js';
+import { foldedSection, type Section } from '../page/section.js';
 
 const TITLES: readonly (readonly [FunctionReach, string])[] = [
   ['never', 'Never ran'],
@@ -30,7 +31,7 @@ const MOST = { files: 8, functions: 12 } as const;
 const CURVE = { width: 600, height: 120, steps: 200 } as const;
 
 /** Which functions of the nodes' program ran, by package. */
-export function functionsSection({ functions: coverage }: CampaignRecord): Markup | undefined {
+export function functionsSection({ functions: coverage }: CampaignRecord): Section | undefined {
   if (coverage === undefined) return undefined;
   const gaps = gapsInFiles(coverage.functions);
   const weightOf = (name: string): number =>
@@ -42,8 +43,12 @@ export function functionsSection({ functions: coverage }: CampaignRecord): Marku
 <p class="lede">Packages with the most important untested functions come first, and packages that hardly ran come last. Open a package to see its functions. “Only under faults” means that the function never ran before the first fault of a run. “Perhaps inlined” means that Assay saw no call, but the compiler may have inlined the function.</p>
 <table class="stack"><thead><tr><th scope="col">Package</th>${TITLES.map(([, title]) => html`<th scope="col" class="number">${title}</th>`)}</tr></thead>
 <tbody>${packages.map(({ name, own }) => packageRow(name, own))}</tbody></table>`;
-  return html`<section id="functions"><h2>Which functions ran</h2><p>${describeGaps(coverage)}</p>
-${packages.length === 0 ? undefined : table}</section>`;
+  const gist = 'which parts of the program never ran';
+  return foldedSection(
+    { id: 'functions', title: 'Functions', gist },
+    html`<p>${describeGaps(coverage)}</p>
+${packages.length === 0 ? undefined : table}`,
+  );
 }
 
 function gapsTable(gaps: readonly UncoveredFile[]): Markup | undefined {

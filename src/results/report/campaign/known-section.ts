@@ -1,15 +1,19 @@
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describeKnown, describeKnownRuns, listedFailures } from '../../verdict/known.js';
 import { commandWords } from '../page/command-words.js';
-import { html, type Markup } from '../page/markup.js';
+import { html } from '../page/markup.js';
+import { plainSection, type Section } from '../page/section.js';
 
 /** The failures that `--known` listed, with their reasons, and how often each occurred. */
-export function knownFailuresSection(campaign: CampaignRecord): Markup | undefined {
+export function knownFailuresSection(campaign: CampaignRecord): Section | undefined {
   const rows = listedFailures(campaign).map(
     (entry) => html`<tr><th scope="row">${describeKnown(entry, campaign)}<div class="checkfacts">${entry.reason}</div>
 ${entry.replay && html`<code class="pick">${commandWords(entry.replay)}</code>`}</th></tr>`,
   );
   if (rows.length === 0) return undefined;
-  return html`<section id="known"><h2>Known failures</h2><p class="lede">${describeKnownRuns(campaign)}</p>
-<table class="stack"><thead><tr><th scope="col">Failure, why it is accepted, and the first run that showed it</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+  return plainSection(
+    { id: 'known', title: 'Known failures' },
+    html`<p class="lede">${describeKnownRuns(campaign)}</p>
+<table class="stack"><thead><tr><th scope="col">Failure, why it is accepted, and the first run that showed it</th></tr></thead><tbody>${rows}</tbody></table>`,
+  );
 }

@@ -9,10 +9,11 @@ import { describeHuntCoverage } from '../../words/describe-hunt-coverage.js';
 import { describeLimits } from '../../words/describe-limits.js';
 import { describeSituations } from '../../words/describe-situations.js';
 import { describeBackends } from '../../words/describe-tested.js';
-import { html, type Markup } from '../page/markup.js';
+import { html } from '../page/markup.js';
+import { foldedSection, type Section } from '../page/section.js';
 
 /** What the verdict rests on, and what it leaves out, in sentences. The sections after this one have the details. */
-export function limitsSection(campaign: CampaignRecord): Markup | undefined {
+export function limitsSection(campaign: CampaignRecord): Section | undefined {
   const { verdict, evidence, proof, exploration, calibration, usersPlugins } = campaign;
   const sentences = [
     verdict === 'valid' && !proof && !exploration && evidence?.summary,
@@ -27,6 +28,9 @@ export function limitsSection(campaign: CampaignRecord): Markup | undefined {
     usersPlugins && `Your plugins: ${describePlugins(usersPlugins)}`,
   ].flatMap((text) => (text ? html`<li>${text}</li>` : []));
   return sentences.length > 0
-    ? html`<section id="limits"><h2>Evidence and limits</h2><ul>${sentences}</ul></section>`
+    ? foldedSection(
+        { id: 'limits', title: 'Evidence and limits', gist: 'what the verdict rests on' },
+        html`<ul>${sentences}</ul>`,
+      )
     : undefined;
 }

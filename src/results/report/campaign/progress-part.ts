@@ -60,11 +60,11 @@ export function progressPart(all: readonly NightlyResult[]): Markup | undefined 
       html`<p>${verdictBadge('warning', 'Slower')} Since the night ${describeMoment(slowdown.since)}, ${describeSlowdown(slowdown, time)}.</p>`
     );
   });
-  return html`${STYLE}<h3>How far the nights have come</h3><p>${describeProgress(last)}</p>
+  return html`${STYLE}<p>${describeProgress(last)}</p>
 <div class="plots">${PLOTS.map((plot) => figureOf(plot, nights))}</div>${slowdowns}${lostPart(last)}`;
 }
 
-/** Each night is a dot, oldest first. The scale begins at 0. */
+/** Each night is a dot, oldest first. The scale begins at 0. A single value gets no chart. */
 function figureOf({ title, of, shown, top, time }: Plot, nights: readonly NightlyResult[]): Markup | undefined {
   const { width, height, margin } = SIZE;
   const values = nights.flatMap((night, index) => {
@@ -80,10 +80,11 @@ function figureOf({ title, of, shown, top, time }: Plot, nights: readonly Nightl
     y: (height - margin - ((height - 2 * margin) * value) / most).toFixed(1),
     label: `${shown(value)} ${describeMoment(night)}`,
   }));
-  return html`<figure${time && slowdownOf(nights, time) ? html` class="slower"` : ''}><figcaption>${title} <b>${shown(latest.value)}${all ? ` of ${shown(all)}` : ''}</b></figcaption>
-<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${title}, by night: ${values.map(({ value }) => shown(value)).join(', ')}">
+  const chart = html`<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${title}, by night: ${values.map(({ value }) => shown(value)).join(', ')}">
 <polyline points="${dots.map(({ x, y }) => `${x},${y}`).join(' ')}"/>
-${dots.map(({ x, y, label }) => html`<circle cx="${x}" cy="${y}" r="2.5"><title>${label}</title></circle>`)}</svg></figure>`;
+${dots.map(({ x, y, label }) => html`<circle cx="${x}" cy="${y}" r="2.5"><title>${label}</title></circle>`)}</svg>`;
+  return html`<figure${time && slowdownOf(nights, time) ? html` class="slower"` : ''}><figcaption>${title} <b>${shown(latest.value)}${all ? ` of ${shown(all)}` : ''}</b></figcaption>
+${dots.length > 1 ? chart : undefined}</figure>`;
 }
 
 function lostPart({ lost }: NightProgress): Markup | undefined {

@@ -2,11 +2,12 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { SourceRow } from '../../words/describe-sources.js';
 import { html, type Markup } from '../page/markup.js';
+import { foldedSection, type Section } from '../page/section.js';
 
 export const SOURCES_HEADING = 'Where the episodes came from';
 
 /** What each source of episodes cost and yielded, and what it never tried. */
-export function episodeSourcesSection(sources: readonly SourceRow[] | undefined): Markup | undefined {
+export function episodeSourcesSection(sources: readonly SourceRow[] | undefined): Section | undefined {
   if (!sources) return undefined;
   const totalMs = sources.reduce((sum, { wallMs }) => sum + wallMs, 0) || 1;
   const timeOf = (ms: number): string => `${formatDuration(usFromMs(ms))} (${Math.round((100 * ms) / totalMs)} %)`;
@@ -18,9 +19,12 @@ export function episodeSourcesSection(sources: readonly SourceRow[] | undefined)
 <td data-label="found first">${finds.join('; ') || '–'}</td>
 <td data-label="never tried">${listed(neverTried)}</td></tr>`,
   );
-  return html`<section id="sources"><h2>${SOURCES_HEADING}</h2>
-<p class="lede">New coverage counts the functions, kinds of log line and situations of Raft that a source reached first. A failure counts for the episode in which it showed, although an earlier one may have caused it.</p>
-<table class="stack"><thead><tr><th scope="col">Source</th><th scope="col" class="number">Episodes</th><th scope="col" class="number">Time</th><th scope="col" class="number">New coverage</th><th scope="col">Found first</th><th scope="col">Never tried</th></tr></thead><tbody>${rows}</tbody></table></section>`;
+  const gist = `${grouped(sources.filter(({ episodes }) => episodes > 0).length)} of ${count(sources.length, 'source')} used`;
+  return foldedSection(
+    { id: 'sources', title: SOURCES_HEADING, gist },
+    html`<p class="lede">New coverage counts the functions, kinds of log line and situations of Raft that a source reached first. A failure counts for the episode in which it showed, although an earlier one may have caused it.</p>
+<table class="stack"><thead><tr><th scope="col">Source</th><th scope="col" class="number">Episodes</th><th scope="col" class="number">Time</th><th scope="col" class="number">New coverage</th><th scope="col">Found first</th><th scope="col">Never tried</th></tr></thead><tbody>${rows}</tbody></table>`,
+  );
 }
 
 /** A longer list is folded. */

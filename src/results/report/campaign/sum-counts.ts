@@ -1,3 +1,4 @@
+import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
 import { countRuns, tallyOf } from '../../verdict/tally.js';
 
@@ -43,6 +44,16 @@ export function sumCounts(runs: readonly Pick<CampaignRun, 'counts'>[]) {
     injected: faults.reduce((sum, { injected }) => sum + injected, 0),
     confirmed: faults.reduce((sum, { confirmed }) => sum + confirmed, 0),
   };
+}
+
+/**
+ * The leader changes of a certification or a proof. The count of its coverage comes first: traces and messages also show
+ * the changes that fall between two reports of the nodes' status.
+ */
+export function leaderChangesOf(campaign: CampaignRecord): number {
+  const { words = LEADER_WORDS, reach } = campaign;
+  const { leaderChanges } = sumCounts(judgedRuns(campaign));
+  return reach?.classes.find(({ name }) => name === words.change)?.times || leaderChanges;
 }
 
 /** How much a campaign of any kind has tested. */

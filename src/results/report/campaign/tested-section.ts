@@ -3,11 +3,13 @@ import { groupBy } from '../../../core/kernel/maps.js';
 import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { type GridEntry, NO_FAULT, RUN_OUTCOMES } from '../../store/fault-grid.js';
+import { verdictForCi } from '../../verdict/known.js';
 import type { CheckLabel } from '../../verdict/marks.js';
 import { SCENARIO_OUTCOMES, type ScenarioOutcome, scenarioOutcomesOf } from '../../verdict/scenario-outcomes.js';
 import { describeScenarioOutcome } from '../../words/describe-unplayed-scenarios.js';
 import { faultNameOf } from '../../words/fault-names.js';
 import { html, Markup } from '../page/markup.js';
+import { foldedSection, type Section } from '../page/section.js';
 import { verdictSign } from '../page/verdict-badge.js';
 import { reportUrlOf } from './report-link.js';
 import { type TestedCell, type TestedGrid, testedGridsOf } from './tested-grids.js';
@@ -67,12 +69,19 @@ const STYLE = new Markup(`<style>
 </style>`);
 
 /** A picture of what was tested: for each backend a grid of faults and workloads, and for a hunt its standard scenarios. */
-export function testedSection(campaign: CampaignRecord): Markup | undefined {
+export function testedSection(campaign: CampaignRecord): Section | undefined {
   const grids = testedGridsOf(campaign);
   const scenarios = scenariosPart(campaign);
   if (grids.length === 0 && !scenarios) return undefined;
-  return html`<section id="matrix">${STYLE}<h2>What was tested</h2>
-${grids.length > 0 ? gridsPart(grids, campaign) : undefined}${scenarios}</section>`;
+  const gist = [grids.length > 0 && 'each fault with each workload', scenarios && 'the standard scenarios']
+    .filter(Boolean)
+    .join(', and ');
+  // On the page of a failure, most cells only repeat that failure.
+  const isOpen = verdictForCi(campaign) !== 'invalid';
+  return foldedSection(
+    { id: 'matrix', title: 'What was tested', gist, isOpen },
+    html`${STYLE}${grids.length > 0 ? gridsPart(grids, campaign) : undefined}${scenarios}`,
+  );
 }
 
 function gridsPart(grids: readonly TestedGrid[], { search }: CampaignRecord): Markup {
@@ -82,7 +91,7 @@ function gridsPart(grids: readonly TestedGrid[], { search }: CampaignRecord): Ma
     const { tone, sign, legend } = OUTCOMES[outcome];
     return html`<span class="${tone}"><i>${sign}</i>${legend}</span>`;
   });
-  const links = ` An underlined cell opens a report.${search ? ' Only runs with a finding have one.' : ''}`;
+  const links = ` An underlined cell opens a report.${search ? ' A hunt keeps reports of only a few runs.' : ''}`;
   return html`<p class="lede">Each cell counts the faults that took effect. A run’s verdict shows at each of its faults.${cells.some((cell) => cell?.link) ? links : ''}</p>
 <p class="key">${key}${cells.includes(undefined) ? html`<span><span class="untested"></span>not tested</span>` : undefined}</p>
 <div class="grids">${grids.map((grid) => tableOf(grid, most))}</div>`;

@@ -12,10 +12,10 @@ import { mainCrashOf } from '../run-view/crash-log.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { NARROW_FIGURE, WIDE_FIGURE } from './figure-layout.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { messagesFigure } from './messages-figure.js';
 import { miniTimeline } from './mini-timeline.js';
+import { foldedSection } from './section.js';
 import { showInTimelineButton } from './show-button.js';
 
 /** How many items the page lists at most: findings after the first, and further anomalies of one finding. */

@@ -5,9 +5,9 @@ import { propertiesOfRun } from '../../properties/table.js';
 import { checkLabelOf, checkNameOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
 import { camelCaseToWords } from './camel-case.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { definitionsList, propertiesTable } from './properties-section.js';
+import { foldedSection } from './section.js';
 import { VERDICT_WORDS, verdictBadge } from './verdict-badge.js';
 
 /** The table of properties, and each checker's verdict with the figures behind it. */

@@ -1,7 +1,7 @@
 import type { RunView } from '../run-view/run-view.js';
 import { coverageTables } from './coverage-tables.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 /** What the run reached, as its nodes' traces show. Undefined for a system without traces. */
 export function coverageSection({ run }: RunView): Markup | undefined {

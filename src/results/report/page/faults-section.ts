@@ -3,8 +3,8 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import { faultKey } from '../run-view/item-keys.js';
 import type { FaultWindow, RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 import { showInTimelineButton } from './show-button.js';
 import { verdictBadge } from './verdict-badge.js';
 

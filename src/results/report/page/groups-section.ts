@@ -1,7 +1,7 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 /** The Raft groups of nodes that take part in several. Undefined for other systems. */
 export function groupsSection({ groups, nodes }: RunView): Markup | undefined {

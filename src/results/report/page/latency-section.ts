@@ -1,8 +1,8 @@
 import { grouped } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import type { RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 /** Latency percentiles by outcome. Undefined if no operation completed. */
 export function latencySection({ latency }: RunView): Markup | undefined {

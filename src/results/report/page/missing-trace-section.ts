@@ -1,8 +1,8 @@
 import { traitsByName } from '../../../core/contracts/traits.js';
 import { grouped } from '../../../core/kernel/count.js';
 import type { RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 /** If the nodes' trace was deleted: what the page lacks because of that, and how to get the trace back. */
 export function missingTraceSection({ run, traceMissing }: RunView): Markup | undefined {

@@ -10,8 +10,8 @@ import {
   type ViewChange,
 } from '../phases/view.js';
 import type { RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 import { describeViewStarts, nodeName } from './views-section.js';
 
 /** Letters of a digest that the page shows: enough to tell digests apart. */

@@ -3,6 +3,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import { describeEvidence, describeExcused, runsOf } from '../../properties/table.js';
 import { OUTCOMES, type Outcome, type PropertyRow, type PropertyStatus } from '../../store/properties.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection, Section } from './section.js';
 import { type Mark, verdictBadge } from './verdict-badge.js';
 
 const MARKS: Readonly<Record<PropertyStatus, readonly [Mark, string]>> = {
@@ -37,16 +38,21 @@ export function propertiesTable(rows: readonly PropertyRow[]): Markup | undefine
 }
 
 /**
- * The first section of a campaign's page and of a certificate.
+ * The table of a campaign's page and of a certificate.
  *
  * @param foldsUnbroken whether a broken property folds the others, so that the failures below stay in view
  */
-export function propertiesSection(rows: readonly PropertyRow[], { foldsUnbroken = false } = {}): Markup | undefined {
+export function propertiesSection(rows: readonly PropertyRow[], { foldsUnbroken = false } = {}): Section | undefined {
   if (rows.length === 0) return undefined;
   const broken = rows.filter(({ status }) => status === 'broken');
   const folded = foldsUnbroken && broken.length > 0 ? rows.filter((row) => !broken.includes(row)) : [];
   const others = html`<details class="proof"><summary>${count(folded.length, 'other property')}</summary>${propertiesTable(folded)}</details>`;
-  return html`<section id="properties" aria-label="Properties">${folded.length > 0 ? [propertiesTable(broken), others] : propertiesTable(rows)}</section>`;
+  const body = folded.length > 0 ? [propertiesTable(broken), others] : propertiesTable(rows);
+  return new Section(
+    html`<section id="properties" aria-label="Properties">${body}</section>`,
+    'Properties',
+    '#properties',
+  );
 }
 
 /** The names alone, each with its sign. */
@@ -66,9 +72,16 @@ export function definitionsList(rows: readonly PropertyRow[]): Markup {
   )}</dl>`;
 }
 
-export function definitionsSection(rows: readonly PropertyRow[]): Markup | undefined {
+export function definitionsSection(rows: readonly PropertyRow[]): Section | undefined {
   if (rows.length === 0) return undefined;
-  return html`<section id="definitions"><h2>The properties in detail</h2>${definitionsList(rows)}</section>`;
+  return foldedSection(
+    {
+      id: 'definitions',
+      title: 'Definitions',
+      gist: 'where each property is defined, and in how many runs it was checked',
+    },
+    definitionsList(rows),
+  );
 }
 
 function sourceOf({ link }: PropertyRow): Markup | undefined {

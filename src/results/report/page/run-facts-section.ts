@@ -3,8 +3,8 @@ import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import { faultSources, nameWithOptions } from '../../words/describe-run.js';
 import type { RunView } from '../run-view/run-view.js';
 import { camelCaseToWords } from './camel-case.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 /** Options, sizes and versions of the run: what a reader needs in order to trust or to repeat it. */
 export function runFactsSection({ run }: RunView): Markup {

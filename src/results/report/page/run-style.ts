@@ -1,4 +1,4 @@
-/** What the page of a run adds to the common style sheet: the timeline with its panes, and the collapsed sections. */
+/** What the page of a run adds to the common style sheet: the timeline with its panes. */
 export const RUN_STYLE = `
 main { display: grid; grid-template-columns: minmax(28px, 1fr) minmax(0, 1144px) minmax(28px, 1fr); }
 main > section { grid-column: 2; margin: 0; padding: 22px 0 10px; }
@@ -7,11 +7,6 @@ button.show:hover { text-decoration: underline; }
 .mini svg.narrow { display: none; max-width: 520px; }
 footer.column { padding-block: 16px 24px; }
 main > .folded { padding: 0; }
-.fold > summary { padding: 10px 0; cursor: pointer; }
-.fold > summary h2 { display: inline-block; min-width: 270px; margin: 0 8px 0 4px; font-size: 16px; }
-.fold[open] { padding-bottom: 20px; }
-.gist { color: var(--muted); font-size: 13.5px; }
-.gist .badge { margin-right: 14px; vertical-align: top; }
 
 #timeline { grid-column: 1 / -1; justify-self: center; width: 100%; max-width: 1900px; padding: 8px 12px 14px; border: 0; }
 @media (scripting: enabled) { #instrument { min-height: clamp(520px, 100svh - 16px, 900px); } }
@@ -100,7 +95,6 @@ main > .folded { padding: 0; }
 }
 @media screen and (max-width: 720px) {
   main { grid-template-columns: 16px minmax(0, 1fr) 16px; }
-  .gist { display: block; margin-left: 20px; }
   #timeline { padding-inline: 4px; }
   .viewer { grid-template: "bar" auto "events" auto "stage" minmax(0, 4fr) "inspector" minmax(0, 5fr) / minmax(0, 1fr); }
   .viewer.history { grid-template-rows: auto auto minmax(0, 3fr) minmax(0, 1fr); }

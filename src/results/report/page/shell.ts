@@ -18,8 +18,6 @@ export function renderPage(page: {
   script?: string;
   /** Whether the script may send requests to the page's own server. */
   asksServer?: boolean;
-  /** Whether to leave backticks as they are, in a page that is later compared with a new rendering. */
-  isVerbatim?: boolean;
 }): string {
   const scripts =
     page.script === undefined ? "'none'" : `'sha256-${createHash('sha256').update(page.script).digest('base64')}'`;
@@ -39,7 +37,7 @@ export function renderPage(page: {
 <style>${new Markup(STYLE + (page.style ?? ''))}</style>
 </head>
 <body>
-${page.isVerbatim ? page.body : withCodeSpans(page.body)}
+${withCodeSpans(page.body)}
 ${data}
 ${page.script === undefined ? undefined : html`<script>${new Markup(page.script)}</script>`}
 </body>

@@ -43,6 +43,7 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .headline { text-wrap: pretty; font: 600 19px/1.4 var(--serif); margin: 14px 0 8px; overflow-wrap: anywhere; }
 .lead { margin: 0 0 8px; overflow-wrap: anywhere; white-space: pre-line; }
 .subject { margin: 0 0 12px; color: var(--muted); font-size: 14px; overflow-wrap: anywhere; }
+.next { display: flex; flex-wrap: wrap; gap: 0 24px; margin: 0 0 8px; font-weight: 600; }
 .subject b { color: var(--ink); }
 .figures { display: flex; flex-wrap: wrap; gap: 12px 34px; margin: 0 0 18px; }
 .figures div { min-width: 0; }
@@ -69,6 +70,21 @@ button:hover { background: var(--faint); }
 
 section { padding: 30px 0 6px; }
 section + section { border-top: 1px solid var(--line); margin-top: 26px; }
+section.folded { padding: 0; }
+.folded + section { margin-top: 0; }
+.fold > summary { padding: 10px 0; cursor: pointer; }
+.fold > summary h2 { display: inline-block; min-width: 290px; margin: 0 8px 0 4px; font-size: 16px; }
+.fold[open] { padding-bottom: 20px; }
+.fold > div, .fold .lede[id] { scroll-margin-top: 96px; }
+.gist { color: var(--muted); font-size: 13.5px; }
+.gist .badge { margin-right: 14px; vertical-align: top; }
+.contents { border-bottom: 1px solid var(--line); font-size: 13px; }
+.contents ul { display: flex; flex-wrap: wrap; gap: 0 18px; padding-block: 5px; list-style: none; }
+.contents a { display: block; padding: 3px 0; text-decoration: none; }
+.contents a:hover { text-decoration: underline; }
+.contents + main > section:not(.folded, #properties) { padding-top: 18px; }
+.contents + main > section:not(.folded) + section { margin-top: 12px; }
+.contents + main li { overflow-wrap: anywhere; }
 .kind { font: 600 12px/1 var(--mono); color: var(--muted); margin-left: 8px; white-space: nowrap; }
 .story { margin: 0 0 18px; padding-left: 0; list-style: none; counter-reset: step; max-width: 100ch; }
 .story li { counter-increment: step; position: relative; padding: 4px 0 4px 36px; overflow-wrap: anywhere; }
@@ -148,7 +164,11 @@ tbody th { color: var(--ink); font-size: 13.5px; }
 .verdict.brief h1 { font-size: 32px; }
 .verdict.brief h1 svg { width: 30px; height: 30px; }
 .verdict.brief .headline { margin: 8px 0; }
+.verdict.brief h1 { flex-wrap: wrap; row-gap: 0; }
+.verdict.brief h1 small { color: var(--ink); font: 400 17px/1.3 var(--sans); letter-spacing: 0; overflow-wrap: anywhere; }
+.verdict.brief .figures { margin-bottom: 6px; }
 .verdict.brief .facts { row-gap: 2px; }
+.verdict.brief .facts dt a { color: inherit; text-underline-offset: 3px; }
 .traitor-name { background: var(--traitor); color: var(--on-traitor); border-radius: 3px; padding: 1px 6px; }
 .traitor-name.twin { background: var(--twin); }
 .checkfacts { color: var(--muted); font-size: 12.5px; font-weight: 400; }
@@ -202,7 +222,8 @@ table.phases tr:hover > th { color: var(--accent); }
 tbody tr[data-row]:hover > * { background: var(--faint); }
 .pick { user-select: all; display: block; white-space: pre-wrap; font-weight: 400; padding: 4px 0; overflow-wrap: anywhere; }
 .cell { text-decoration: none; }
-footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
+footer.column { padding-block: 20px 32px; }
+footer { color: var(--muted); font-size: 12.5px; }
 .error { border: 1px solid var(--line); border-left: 4px solid var(--unknown); background: var(--panel); padding: 10px 14px; border-radius: 6px; margin: 0 0 18px; max-width: 82ch; overflow-wrap: anywhere; white-space: pre-line; }
 
 @media (max-width: 720px) {
@@ -215,6 +236,8 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   .kind { display: block; margin: 6px 0; white-space: normal; overflow-wrap: anywhere; }
   .figures { display: grid; grid-template-columns: 1fr 1fr; gap: 10px 18px; }
   .figures dd { font-size: 18px; }
+  .gist { display: block; margin-left: 20px; }
+  .fold > summary h2 { display: inline; }
   .facts { grid-template-columns: 1fr; gap: 0; }
   .facts dd { margin-bottom: 8px; }
   table.stack thead { position: absolute; left: -9999px; }
@@ -237,6 +260,7 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   body { background: #fff; font-size: 11pt; }
   .verdict { background: none; }
   section { break-inside: auto; }
+  details::details-content { content-visibility: visible; }
   h2, h3 { break-after: avoid; }
   figure, tr { break-inside: avoid; }
   .toolbar, .mini-actions, .replay button, .steps [data-copy], nav, .skip { display: none !important; }

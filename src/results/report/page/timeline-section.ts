@@ -1,8 +1,8 @@
 import { count, enumerated } from '../../../core/kernel/count.js';
 import { formatTime } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 /** The container of the zoomable timeline, which `app/timeline.ts` draws. */
 export function timelineSection(): Markup {

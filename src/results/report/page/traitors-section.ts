@@ -6,8 +6,8 @@ import { describeTraitorActions } from '../../words/describe-traitors.js';
 import { formatTime } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
 import { describeFindings } from '../traitor-strips.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 import { verdictBadge } from './verdict-badge.js';
 
 /** Which nodes were traitors, when, and what they did. Undefined without traitors. */

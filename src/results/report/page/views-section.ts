@@ -3,8 +3,8 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import type { PhasesView, ViewChange } from '../phases/view.js';
 import type { RunView } from '../run-view/run-view.js';
-import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { foldedSection } from './section.js';
 
 const MAX_ROWS = 60;
 

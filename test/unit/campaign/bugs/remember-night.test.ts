@@ -154,6 +154,14 @@ describe('the progress of nights', () => {
     expect(nights.add({ ran: ['compact'] }).progress.lost?.names).toEqual(['state split vote']);
   });
 
+  it('draws a chart only from the second value on', () => {
+    const nights = new Nights().add({ electionMs: 1000 });
+    const chart = /aria-label="Time to replace a leader/;
+    expect(progressPart(nights.results)?.text).toContain('Time to replace a leader <b>1.00 s</b>');
+    expect(progressPart(nights.results)?.text).not.toMatch(chart);
+    expect(progressPart(nights.add({ electionMs: 900 }).results)?.text).toMatch(chart);
+  });
+
   it('shows from which night on recovery has been slower, but not one slow night that has passed', () => {
     const nights = new Nights();
     for (const electionMs of [1000, 1100, 900, 3000, 1000]) nights.add({ electionMs });

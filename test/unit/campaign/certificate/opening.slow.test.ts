@@ -15,7 +15,7 @@ async function certified(options: Partial<CertifyOptions>) {
   const campaign = await certify({ ...SMALL, ...options }, environment);
   const read = (name: string) => readFileSync(join(campaign.folder, name), 'utf8');
   const [text = ''] = read('certificate.txt').split('\nCampaign ');
-  const [page = ''] = read('certificate.html').split('<section id="limits">');
+  const [page = ''] = read('certificate.html').split('<section id="left-out">');
   return { campaign, environment, text, page, json: certificateSchema.parse(JSON.parse(read('certificate.json'))) };
 }
 
@@ -47,16 +47,23 @@ it('a valid certificate opens with what holds, the faults, the build, the gaps a
     notTested: ['remove-member on sim (the adapter cannot)'],
     properties: json.properties?.map((row) => (row.name === 'Log Matching' ? { ...row, status: 'partly' } : row)),
   });
-  expect(gaps).toMatch(/^Checked in part: Log Matching.*\nNot checked: .*Membership changes\./m);
+  expect(gaps).toMatch(/^Checked in part: Log Matching.*\nNot tested: .*Membership changes\./m);
   for (const form of [text, page]) {
-    for (const answer of ['Before you ship, run the longer', 'raft (reads=log)', 'crashes and pauses', 'Docker'])
+    for (const answer of [
+      'Before you ship, run the longer',
+      'raft (reads=log)',
+      'crashes and pauses',
+      'Docker',
+      'quick, in the simulator',
+      'properties: Linearizability',
+    ])
       expect(form).toContain(answer);
   }
 });
 
 it('an invalid certificate names the broken property, and verify notices if its row is changed', async () => {
   const { campaign, environment, text, json } = await certified({ systemOptions: { reads: 'follower' }, rate: 100 });
-  expect(text).toContain('Do not ship this build: it breaks Linearizability');
+  expect(text).toContain('Do not ship this build: it violates “Linearizability”');
   expect(text).toMatch(/✗ Linearizability +broken in \d runs?: stale-read/);
 
   const file = join(campaign.folder, 'certificate.json');

@@ -213,7 +213,7 @@ describe('the page of a campaign', () => {
     expect(renderCampaignHtml(campaign)).toContain(
       'No violation in 1 run.</p>\n<p class="lead">Each run tested enough to count as valid.</p>',
     );
-    expect(renderCampaignHtml(campaign)).toContain('<h2>Evidence and limits</h2><ul><li>Never: split vote.');
+    expect(renderCampaignHtml(campaign)).toContain('<div id="limits-details"><ul><li>Never: split vote.');
     const unknown = renderCampaignHtml({
       ...campaign,
       verdict: 'unknown',

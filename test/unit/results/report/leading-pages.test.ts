@@ -1,0 +1,129 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { certifiedFailuresOf } from '../../../../src/campaign/certificate/describe-campaign.js';
+import { VerificationFindings } from '../../../../src/campaign/certificate/findings.js';
+import {
+  renderCertificateHtml,
+  renderCertificateText,
+} from '../../../../src/campaign/certificate/render-certificate.js';
+import type { Certificate } from '../../../../src/campaign/certificate/schema.js';
+import { checkFiles } from '../../../../src/campaign/certificate/verify-files.js';
+import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
+import { renderSummary } from '../../../../src/results/report/summary-markdown.js';
+import type { BugUpdate } from '../../../../src/results/store/bugs.js';
+import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
+import { describeTested } from '../../../../src/results/words/describe-tested.js';
+import { bug, schedule, stateWith } from '../../campaign/bugs/sample-bugs.js';
+import { writeSampleCertificate } from './sample-certificate.js';
+
+const root = mkdtempSync(join(tmpdir(), 'assay-leading-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const { folder, campaign, certificate } = await writeSampleCertificate(root);
+const failed = campaign.runs[1] as CampaignRun;
+const headerOf = (page: string): string => /<header.*<\/header>/s.exec(page)?.[0] ?? '';
+const matches = (page: string, pattern: RegExp): string[] => [...page.matchAll(pattern)].map(([, text = '']) => text);
+
+const news = { ...bug('lost-write-1', [schedule(1, ['power'])]), verdict: 'invalid', notes: [], runId: 'shrunk' };
+const NIGHT: CampaignRecord = {
+  ...campaign,
+  id: 'hunt-7',
+  profile: 'hunt',
+  runs: [],
+  search: { systemOptions: {}, operations: 9, faults: 199, faultKinds: { kill: 190, cut: 7 } },
+  bugs: stateWith({ folder: 'kept', news: [news as BugUpdate], verdict: 'invalid' }),
+};
+const CHANGE = { ...NIGHT, search: { ...NIGHT.search, change: { since: 'pull.diff', files: [] } } } as CampaignRecord;
+
+it.each([
+  ['a certificate', () => renderCertificateHtml(certificate)],
+  ['a certification', () => renderCampaignHtml(campaign)],
+  ['the hunt of a change', () => renderCampaignHtml(CHANGE)],
+])('the contents of %s list each section, and each link within the page has one target', (_, render) => {
+  const page = render();
+  const contents = matches(/<nav.*<\/nav>/s.exec(page)?.[0] ?? '', /href="#([\w-]+?)(?:-details)?"/g);
+  expect(contents).toEqual(matches(page, /<section id="(.*?)"/g));
+  const ids = matches(page, / id="(.*?)"/g);
+  for (const link of matches(page, /href="#(.*?)"/g)) expect(ids.filter((id) => id === link)).toEqual([link]);
+  expect(headerOf(page)).toContain('href="#findings"');
+  expect(page).toMatch(/id="findings".*?href="..\/valid\/report.html"/s);
+});
+
+describe('a certificate', () => {
+  const gapsOf = (fields: Partial<Certificate>) =>
+    /^Not tested: (.*?)\./m.exec(renderCertificateText({ ...certificate, notTested: [], ...fields }))?.[1];
+  const on = (...names: string[]) => ({
+    backends: names.map((backend) => ({ backend, runs: 1, unknown: 0, operations: 1, faults: 1 })),
+    properties: [],
+  });
+
+  it('says once that Docker or the simulator was not tested', () => {
+    expect([on('sim'), on('docker'), on('process'), on('sim', 'docker')].map(gapsOf)).toEqual([
+      'Docker',
+      'The simulator',
+      'The simulator; Docker',
+      'Nothing that this profile covers',
+    ]);
+    const page = renderCertificateHtml({ ...certificate, notTested: ['Docker (no engine answers)'] });
+    expect(matches(page, /<li>(Docker.*?)<\/li>/g)).toEqual(['Docker (no engine answers)']);
+  });
+
+  it('puts a new failure before a more frequent one that is known', () => {
+    const known = { ...failed, isKnown: true, runId: 'known', cause: 'old' };
+    expect(certifiedFailuresOf({ ...campaign, runs: [known, known, failed] })).toMatchObject([
+      { runId: 'invalid', runs: 1 },
+      { runId: 'known', runs: 2, isKnown: true },
+    ]);
+  });
+
+  it('does not verify with another profile, or with a failure that is told differently', async () => {
+    const changesOf = async (fields: Partial<Certificate>) => {
+      const remarks = new VerificationFindings();
+      await checkFiles({ ...certificate, ...fields }, folder.path, remarks);
+      return remarks.changes.map((text) => text.split(':')[0]);
+    };
+    expect(await changesOf({})).toEqual([]);
+    expect(await changesOf({ profile: undefined, failures: undefined })).toEqual([]);
+    expect(await changesOf({ profile: 'thorough' })).toEqual(['profile']);
+    for (const lie of [{ headline: 'Harmless.' }, { isKnown: true }, { runId: 'valid' }])
+      expect(await changesOf({ failures: certificate.failures?.map((each) => ({ ...each, ...lie })) })).toEqual([
+        'failures',
+      ]);
+  });
+});
+
+describe("a campaign's page", () => {
+  it('links its first failure at the top', () => {
+    expect(headerOf(renderCampaignHtml(campaign))).toContain('href="../invalid/report.html"');
+    expect(headerOf(renderCampaignHtml(NIGHT))).toContain('href="../shrunk/report.html"');
+  });
+
+  it('has the whole first sentence of that failure at the top, as the certificate has', () => {
+    const headline = `n1 ${'did this and that, '.repeat(12)}because of the reason. More.`;
+    const long = { ...campaign, runs: [{ ...failed, headline }] };
+    const pages = [
+      renderCampaignHtml(long),
+      renderCertificateHtml({ ...certificate, failures: certifiedFailuresOf(long) }),
+    ];
+    for (const page of pages) expect(headerOf(page)).toContain('because of the reason.');
+  });
+
+  it('begins with the change of a pull request, and names the folder that has its new bug', () => {
+    const page = renderCampaignHtml(CHANGE);
+    expect(matches(page, /<section id="(.*?)"/g)[0]).toBe('change');
+    expect(renderSummary(CHANGE).split('\n\n')[2]).toContain('changed code');
+    expect(page).toContain('stored beside this page, in <code>hunt-7/bugs</code>');
+    expect(page).not.toContain('stored in <code>kept');
+    expect(renderCampaignHtml(NIGHT)).toContain('stored in <code>kept');
+  });
+
+  it('counts leader changes and faults as its coverage and the terminal do', () => {
+    const point = { kind: 'state', name: 'leader change', statement: '', source: '', times: 621, runs: 2 } as const;
+    const traced = { ...campaign, reach: { runs: 2, classes: [point] } };
+    expect(renderCampaignHtml(traced)).toContain('<dt>leader changes</dt><dd>621</dd>');
+    expect(describeTested(traced)).toContain('621 leader changes');
+    expect(renderCampaignHtml(NIGHT)).toContain('<dt>faults confirmed</dt><dd>197 of 199</dd>');
+  });
+});
