@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { buildOfCampaign } from '../../../../src/campaign/certificate/current-build.js';
@@ -22,9 +22,14 @@ function checkout(): { readonly folder: string; readonly commit: string } {
   const folder = temporaryFolder();
   write(folder, 'package.json', '{ "version": "2.3.4" }');
   write(folder, 'src/raft.ts', 'one');
-  mkdirSync(join(folder, '.tooling'));
-  for (const file of ['.gitattributes', '.gitignore', '.tooling/archived-commit'])
-    copyFileSync(join(PACKAGE_ROOT, file), join(folder, file));
+  for (const file of ['.gitattributes', '.gitignore']) copyFileSync(join(PACKAGE_ROOT, file), join(folder, file));
+  // If these tests run in an archive themselves, git has already replaced the placeholder.
+  const archived = readFileSync(join(PACKAGE_ROOT, '.tooling/archived-commit'), 'utf8');
+  write(
+    folder,
+    '.tooling/archived-commit',
+    archived.replace(/^[\da-f]{40,}/, () => '$Format:%H$'),
+  );
   return { folder, commit: shell(folder, `${COMMIT}; git rev-parse HEAD`).slice(0, 9) };
 }
 
