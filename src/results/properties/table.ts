@@ -25,14 +25,17 @@ export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
 
 /** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
 export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
-  // Replays of stored bugs break properties too, but are not among the runs that the campaign counts.
-  const hasReplays = campaign.bugs?.replays.some(({ tries }) => tries > 0) && campaign.profile !== BUG_REPLAY_PROFILE;
-  return tableOf(propertyCountsOf(campaign), !hasReplays)
+  return tableOf(propertyCountsOf(campaign), replaysBesideRuns(campaign) === 0)
     .filter(({ status }) => campaign.properties !== undefined || status === 'broken')
     .map((row) => {
       const lacks = row.status === 'holds' && casesLackingFor(row.name, campaign);
       return lacks ? { ...row, status: 'partly', summary: `${row.summary}; ${lacks}` } : row;
     });
+}
+
+/** Replays of stored bugs break properties too, but are not among the runs that the campaign counts. */
+export function replaysBesideRuns({ bugs, profile }: CampaignRecord): number {
+  return bugs && profile !== BUG_REPLAY_PROFILE ? bugs.replays.reduce((sum, { tries }) => sum + tries, 0) : 0;
 }
 
 function tableOf(counts: readonly PropertyCount[], countsRuns: boolean): PropertyRow[] {

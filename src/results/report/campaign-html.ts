@@ -2,7 +2,7 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { suiteOf } from '../properties/cases.js';
-import { propertiesOfCampaign } from '../properties/table.js';
+import { propertiesOfCampaign, replaysBesideRuns } from '../properties/table.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
@@ -61,7 +61,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     reachSection(campaign),
     assertionsSection(campaign),
     functionsSection(campaign),
-    definitionsSection(properties),
+    definitionsSection(properties, replaysBesideRuns(campaign)),
     runsSection(campaign),
   ];
   return renderPage({

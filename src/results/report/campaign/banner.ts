@@ -113,9 +113,9 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const all = count(countRuns(tally), 'run');
   const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);
+  const found = `${countRuns(tally) === 1 && invalid === 1 ? 'The only run' : `${grouped(invalid)} of ${all}`} found a violation.`;
   if (campaign.profile === BUG_REPLAY_PROFILE) return [`Assay replayed the bugs’ schedules in ${all}.`, stopped];
-  if (campaign.bugs && verdict === 'invalid')
-    return [`${grouped(invalid)} of ${all} found a violation.`, describeKnownRuns(campaign), stopped];
+  if (campaign.bugs && verdict === 'invalid') return [found, describeKnownRuns(campaign), stopped];
   if (verdict === 'invalid') {
     const run = runs.find((each) => each.verdict === 'invalid' && !each.isKnown);
     const [failure] = failures;
@@ -124,7 +124,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
       // The rest of a run's headline is told with its failure.
       ...(first ? [splitHeadline(first.headline, Number.POSITIVE_INFINITY).headline] : []),
       sentences(
-        `${grouped(invalid)} of ${all} found a violation.`,
+        found,
         ...(first
           ? [
               `The first run with a violation: ${rewordForUsers(first.title)}.`,

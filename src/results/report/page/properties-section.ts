@@ -72,15 +72,17 @@ export function definitionsList(rows: readonly PropertyRow[]): Markup {
   )}</dl>`;
 }
 
-export function definitionsSection(rows: readonly PropertyRow[]): Section | undefined {
+/** @param replays how often the campaign replayed stored bugs */
+export function definitionsSection(rows: readonly PropertyRow[], replays = 0): Section | undefined {
   if (rows.length === 0) return undefined;
+  const note = html`<p class="lede">Assay also made ${count(replays, 'replay')} of stored bugs. Here, a replay counts as a run if it broke a property or left it undecided.</p>`;
   return foldedSection(
     {
       id: 'definitions',
       title: 'Definitions',
       gist: 'where each property is defined, and in how many runs it was checked',
     },
-    definitionsList(rows),
+    [replays > 0 ? note : undefined, definitionsList(rows)],
   );
 }
 

@@ -119,6 +119,13 @@ describe("a campaign's page", () => {
     expect(renderCampaignHtml(NIGHT)).toContain('stored in <code>kept');
   });
 
+  it('says why a property was broken more often than its only run', () => {
+    const bugs = { ...NIGHT.bugs, replays: [{ file: 'schedule', tries: 2 }] };
+    const page = renderCampaignHtml({ ...NIGHT, runs: [failed], bugs } as CampaignRecord);
+    expect(page).toMatch(/The only run found a violation.*Assay also made 2 replays of stored bugs/s);
+    expect(renderCampaignHtml(NIGHT)).not.toContain('Assay also made');
+  });
+
   it('counts leader changes and faults as its coverage and the terminal do', () => {
     const point = { kind: 'state', name: 'leader change', statement: '', source: '', times: 621, runs: 2 } as const;
     const traced = { ...campaign, reach: { runs: 2, classes: [point] } };
