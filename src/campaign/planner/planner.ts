@@ -2,6 +2,7 @@ import { hash32 } from '../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { sumOfChangeReach } from '../../results/store/change.js';
 import { withChosenOnly } from '../drawing/chosen-nemeses.js';
+import { CONFORMANCE } from '../drawing/scenario-table.js';
 import { type PreviewRun, proposeOneRun, type WorkUnit } from '../loop/strategy.js';
 import type { RunRequest } from '../runs/run-request.js';
 import type { HuntedCluster } from './clusters/cluster.js';
@@ -89,7 +90,7 @@ export class Planner {
    */
   async *turn(turn: Turn | Requirement, peek: PreviewRun): AsyncGenerator<'wait', WorkUnit | undefined> {
     if ('kind' in turn) return this.requiredUnit(turn);
-    const { cluster } = this;
+    const { cluster, cases } = this;
     const { environment, state, episodes } = this.search;
     if (!this.mayGoOn()) return undefined;
     if (cluster.awaitsPace?.(turn.number)) {
@@ -99,12 +100,13 @@ export class Planner {
     }
     const unit = this.unitOf(turn, async () => {
       const plan = await this.scheduler.plan(turn);
-      episodes?.expect(turn.number, plan);
+      // Whether a run of cases comes in its turn depends on the threads, so later turns must not depend on it.
+      if (plan.origins?.[0]?.source !== CONFORMANCE) episodes?.expect(turn.number, plan);
       return plan.isFixed ? plan : (cluster.fitted?.(plan) ?? plan);
     });
     return {
-      ...unit,
-      isReady: () => this.cases?.isReady() ?? true,
+      propose: (before) => (!before && cases?.has(turn.number) && cases.mustWait ? undefined : unit.propose(before)),
+      isReady: () => cases?.isReady() ?? true,
       learn(runs) {
         state.lastRun = Math.max(state.lastRun, turn.number);
         unit.learn(runs);

@@ -186,6 +186,23 @@ describe("a server's hunt", () => {
     expect(partly(record)).toEqual([]);
   });
 
+  it('lets costly cases wait for their allowance, plays them all in the end, and draws the same other runs', async () => {
+    /** Each run of cases costs more than the suite may take at once, and each other run twice as much. */
+    const costly: Change = (names, { options }) => {
+      const length = countEpisodes(options);
+      const work = (names.some((name) => name !== LOT) ? 700_000 : 1_400_000) / length;
+      const episodes = Array(length).fill({ work, wallMs: 1, reached: [], failures: [] });
+      return { yields: { start: { work: 100, reached: [] }, episodes } };
+    };
+    const isOfSuite = (run: RunOptions) => casesIn(run).some((name) => name !== LOT);
+    const [one, many] = [await hunted(ETCD, { runs: 30 }, costly), await hunted(ETCD, { runs: 30 }, costly, 8)];
+    expect(one.made.map((run) => (isOfSuite(run) ? 'c' : '-')).join('')).toMatch(/^--c(-{1,3}c)+-*$/);
+    expect(namesWith(one.record, 'unplayed')).toEqual([]);
+    expect(one.played.toSorted()).toEqual(namesWith(one.record, 'passed').toSorted());
+    const drawn = ({ made }: typeof one) => made.filter((run) => !isOfSuite(run));
+    expect(drawn(many)).toEqual(expect.arrayContaining(drawn(one)));
+  });
+
   it('makes the same runs on any number of threads', async () => {
     const [one, many] = [await hunted(ETCD, { runs: 20 }, stalling), await hunted(ETCD, { runs: 20 }, stalling, 4)];
     const sorted = (runs: RunOptions[]) => runs.toSorted((left, right) => left.seed - right.seed);

@@ -10,6 +10,12 @@ import type { Suite } from '../suite.js';
 type Cases = readonly ConformanceCase[];
 
 /**
+ * The work that a server's cases may take: `atOnce` is about half a CPU minute, and covers the suite of a small server. On
+ * a larger one, a few cases wait minutes for their situation, and a short hunt would play little else.
+ */
+const ALLOWANCE = { atOnce: 600_000, ofOtherWork: 0.2 } as const;
+
+/**
  * Plays the conformance suite in the prefix. Each run of cases has a turn of its own, so shards divide the cases as they
  * divide the turns. What those runs leave open follows after them, in the same shard.
  */
@@ -41,6 +47,19 @@ export class ConformanceRuns implements Source {
     return !this.suite.state.isPresumed || this.playing.size === 0;
   }
 
+  /** Whether the turn is one of the suite's. */
+  has(number: number): boolean {
+    const { firstNumber = Infinity, batches } = this;
+    return number >= firstNumber && number < firstNumber + batches.length;
+  }
+
+  /** Whether the cases have had their allowance. Their turns then pass without a run, and the cases follow later. */
+  get mustWait(): boolean {
+    const { [CONFORMANCE]: own, ...others } = this.search.record.sources?.bySource ?? {};
+    const otherWork = Object.values(others).reduce((sum, { work }) => sum + work, 0);
+    return (own?.work ?? 0) > Math.max(ALLOWANCE.atOnce, ALLOWANCE.ofOtherWork * otherWork);
+  }
+
   async prefix(firstNumber: number): Promise<Offer[]> {
     this.firstNumber = firstNumber;
     return this.batches.map((batch) => ({ plan: ({ seed }) => this.planOf(batch, seed) }));
@@ -51,6 +70,7 @@ export class ConformanceRuns implements Source {
     const { batches, suite, firstNumber = Infinity } = this;
     const { overlap, record, options, state } = this.search;
     if (next < firstNumber + batches.length || this.playing.size > 0 || this.followedAt === next) return undefined;
+    if (this.mustWait) return undefined;
     const own = batches
       .filter((_, index) => isOfShard((firstNumber + index - 1) % overlap.shares, record.shard))
       .flat();
