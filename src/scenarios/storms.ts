@@ -52,16 +52,9 @@ export function drawStorm({ random, has }: ScenarioContext): Steps[] {
   return [layers.flatMap(([chance, step]) => (random.chance(chance) ? { ...step, fillsMs: STORM_MS } : []))];
 }
 
-/** Their episodes get no further faults: a storm has them already, and the others must be played as they are written. */
-const WITHOUT_RIDERS = [STORMS, 'standard-scenarios', 'your-scenarios', 'chosen-nemeses', 'twins', 'bare-quorums'];
-
 /** Thread pauses and a crash at a file operation cost little, so some episodes get them beside their own faults. */
-export function ridersFor(
-  { source, steps }: { readonly source: string; readonly steps: Steps },
-  has: (trait: ClusterTrait) => boolean,
-  random: Random,
-): Steps {
-  if (WITHOUT_RIDERS.includes(source) || steps.some(({ options }) => options.load)) return [];
+export function ridersFor(steps: Steps, has: (trait: ClusterTrait) => boolean, random: Random): Steps {
+  if (steps.some(({ options }) => options.load)) return [];
   const mayPause = has('functions') && steps.every(({ name }) => name !== 'stall');
   const pauses = stall({ at: 'any', rounds: '8' }, { lastsMs: [50, 150], pausesMs: [100, 300], isUnscaled: true });
   // In a script, the crash comes last, so that it spoils no step.

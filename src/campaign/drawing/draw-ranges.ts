@@ -248,9 +248,10 @@ export function guestRanges(timing: Calibration = {}, tempos = GUEST_TEMPOS): Dr
 export function episodeRanges(timing?: Calibration): DrawRanges {
   return {
     ...guestRanges(timing, SERVER_TEMPOS),
-    // A server has few runs, so each takes the size that has had the least of its share.
-    sizes: [3, 5, 3, 7, 3, 4, 3, 5, 3],
-    moreNodes: [0, 2, 0, 4, 0, 1, 0, 2, 0],
+    // A server has few runs, so each takes the size that has had the least of its share. Larger clusters cost up to
+    // three times as much, and few bugs need one.
+    sizes: [3, 5, 3, 7, 3, 4, 3, 5, 3, 3, 3, 3],
+    moreNodes: [0, 2, 0, 4, 0, 1, 0, 2, 0, 0, 0, 0],
     shares: { tinyLimits: 0.75, majorityFirst: 0.2 },
   };
 }

@@ -29,18 +29,16 @@ export function fitNemesesToNodes(run: RunOptions): RunOptions {
   return { ...run, nemeses };
 }
 
-/** Drops the nemeses that wait for a hold if the run has lost its holds, as when its options make the nodes WebAssembly. */
-export function withoutUnreachableCues(run: RunOptions, catalogue: Catalogue): RunOptions {
-  const holds = ({ name, options }: Spec) => options.at !== undefined && catalogue.nemeses.get(name)?.needsThreads;
-  if (run.nemeses.some(holds)) return run;
-  return { ...run, nemeses: run.nemeses.filter(({ options }) => options.cue !== 'hold') };
-}
-
-/** Drops the steps that wait for the nemesis `stall`, if there is none. */
-export function withoutOrphans<Step extends { name: string; options: { cue?: unknown } }>(
+/** Drops the steps that wait for a thread pause if none is left, as when the options make the nodes WebAssembly. */
+export function withoutUnreachableCues<Step extends Pick<Spec, 'name' | 'options'>>(
   steps: readonly Step[],
+  catalogue: Catalogue,
 ): Step[] {
-  return steps.filter(({ options }) => options.cue !== 'stall' || steps.some(({ name }) => name === 'stall'));
+  const isReached: Readonly<Record<string, boolean>> = {
+    stall: steps.some(({ name }) => name === 'stall'),
+    hold: steps.some(({ name, options }) => options.at !== undefined && catalogue.nemeses.get(name)?.needsThreads),
+  };
+  return steps.filter(({ options }) => isReached[String(options.cue)] ?? true);
 }
 
 /**

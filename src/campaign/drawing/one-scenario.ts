@@ -60,7 +60,7 @@ export async function drawNamedScenario(
   throw new AssayError(
     'unsupported',
     `${givenOptions.system} in ${drawer.target.backend} cannot play the scenario "${scenario.name}": ${await obstacleTo(scenario, drawer)}`,
-    'Choose another scenario, backend or number of nodes. `assay list` shows what each backend supports.',
+    'Choose another scenario, backend or number of nodes. `assay list nemeses` shows what each backend supports.',
   );
 }
 

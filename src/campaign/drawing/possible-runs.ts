@@ -10,7 +10,7 @@ import { isAuditNemesis } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { allowsAnyOptions, chosenEntryFor, withChosenOnly } from './chosen-nemeses.js';
 import { roundClientsToNodes } from './even-clients.js';
-import { fitNemesesToNodes, withFallbackFault, withoutOrphans, withoutUnreachableCues } from './fit-nemeses.js';
+import { fitNemesesToNodes, withFallbackFault, withoutUnreachableCues } from './fit-nemeses.js';
 import { type DrawnRun, withRunOptions } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
 import type { TargetSystem } from './target.js';
@@ -100,7 +100,10 @@ export class RunFeasibility {
   /** Those of the steps that are possible. */
   async among(steps: Steps): Promise<Steps> {
     const answers = await Promise.all(steps.map(({ name, options }) => this.allows(name, options)));
-    return withoutOrphans(steps.filter((_, index) => answers[index]));
+    return withoutUnreachableCues(
+      steps.filter((_, index) => answers[index]),
+      this.target.catalogue,
+    );
   }
 
   /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */
@@ -109,7 +112,7 @@ export class RunFeasibility {
     for (let attempt = 1; ; attempt++) {
       const drawn = await drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS);
       const tolerable = await this.tolerable({ ...drawn.run, seed }, without);
-      const run = tolerable && withoutUnreachableCues(tolerable, catalogue);
+      const run = tolerable && { ...tolerable, nemeses: withoutUnreachableCues(tolerable.nemeses, catalogue) };
       if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
       if (attempt === MAX_DRAWINGS) {
         const bare = { ...drawn.run, seed, nemeses: [] };

@@ -9,12 +9,13 @@ import {
   nemesesOfEpisodes,
   withEpisodes,
 } from '../../drawing/draw-episodes.js';
-import { withoutOrphans } from '../../drawing/fit-nemeses.js';
+import { withoutUnreachableCues } from '../../drawing/fit-nemeses.js';
 import { type RunOutline, runPreferencesOf } from '../../drawing/fresh-run.js';
 import { tableOf } from '../../drawing/scenario-table.js';
 import { nameOfSize, type Tally } from '../memory/tally.js';
 import type { Search } from '../search.js';
 import type { OfferedSteps, Origin, Plan, Slot, Turn } from '../source.js';
+import { takesRiders } from '../sources/shares.js';
 
 /** Builds one run from the offers that it can have, one episode after another. */
 export class EpisodeSlots {
@@ -68,17 +69,12 @@ export class EpisodeSlots {
     const own = isDivisible ? await slot.possible.among(steps) : steps;
     if (!(await slot.possible.firstOf([own]))) return false;
     const drawer = this.begun ?? (await this.beginWith(own));
-    const suited = isDivisible ? withoutOrphans(own.filter((step) => drawer.suits([step]))) : own;
+    const suited = isDivisible ? this.suitedAmong(own, drawer) : own;
     if (!drawer.suits(suited)) return false;
     const faults = await this.allowed(drawer, suited, episodes.length);
     if (faults.length === 0 || (!isDivisible && faults.length < suited.length)) return false;
-    const riders = await slot.possible.among(ridersFor({ source, steps }, slot.has, random));
-    const riding = await this.allowed(
-      drawer,
-      riders.filter((step) => drawer.suits([step])),
-      -1 - episodes.length,
-      faults,
-    );
+    const riders = takesRiders(source) ? await slot.possible.among(ridersFor(steps, slot.has, random)) : [];
+    const riding = await this.allowed(drawer, this.suitedAmong(riders, drawer), -1 - episodes.length, faults);
     const crash = drawAuditCrash(faults, this.search.drawer.target.startCost, random);
     const ofRun = this.begun ? [] : [nameOfSize(drawer.run.nodes), `workload ${outline.workload.name}`];
     const origin = { source, name, parts: [...parts, ...ofRun] };
@@ -93,6 +89,11 @@ export class EpisodeSlots {
     if (!this.begun) return undefined;
     const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.search.drawer.possible());
     return episodes.length > 0 ? { options: run, origins: episodes } : undefined;
+  }
+
+  private suitedAmong(steps: Steps, drawer: EpisodeDrawer): Steps {
+    const suited = steps.filter((step) => drawer.suits([step]));
+    return withoutUnreachableCues(suited, this.search.drawer.target.catalogue);
   }
 
   /**
@@ -111,7 +112,8 @@ export class EpisodeSlots {
     const { avoidance } = this.search;
     const nemeses = nemesesOfEpisodes([{ nemeses: [...before, ...drawer.faultsOf(steps, index)] }]);
     const alone = await (await this.search.drawer.possible()).tolerable({ ...drawer.run, nemeses });
-    return withoutOrphans((alone && this.avoids ? await avoidance.of(this.turn, alone) : alone)?.nemeses ?? []);
+    const kept = alone && this.avoids ? await avoidance.of(this.turn, alone) : alone;
+    return withoutUnreachableCues(kept?.nemeses ?? [], this.search.drawer.target.catalogue);
   }
 
   private async beginWith(steps: Steps): Promise<EpisodeDrawer> {

@@ -18,6 +18,8 @@ export interface Shares extends Pick<SharedSource, 'name' | 'cost' | 'isOrdered'
   readonly episodes?: number;
   /** Its share of the runs, where they have none. These are whole numbers. Default: none. */
   readonly runs?: number;
+  /** False if its episodes must be played as they are written, or have such faults already. Default: true. */
+  readonly riders?: false;
   /** Default: it plays the scenarios that name it. */
   readonly of?: (search: Search, name: string) => Source | undefined;
 }
@@ -25,9 +27,9 @@ export interface Shares extends Pick<SharedSource, 'name' | 'cost' | 'isOrdered'
 /** The sources that `--without` can name. The manual describes each. */
 // biome-ignore format: a table
 export const SHARES: readonly Shares[] = [
-  { name: STORMS,               episodes: 24, runs: 4, cost: 2, of: storms },
+  { name: STORMS,               episodes: 24, runs: 4, cost: 2, riders: false, of: storms },
   { name: 'compound-faults',    episodes: 24, isOrdered: true },
-  { name: LOT_SOURCE,           episodes: 8,  runs: 4, cost: 5, of: stepsByLot },
+  { name: LOT_SOURCE,           episodes: 8,  runs: 2, cost: 5, of: stepsByLot },
   { name: 'other-workloads',    episodes: 6,  isOrdered: true },
   { name: 'thread-pauses',      episodes: 2,  isOrdered: true },
   { name: 'lagging-nodes',      episodes: 2 },
@@ -39,7 +41,7 @@ export const SHARES: readonly Shares[] = [
   { name: 'bad-disks',          episodes: 1 },
   { name: 'bad-networks',       episodes: 1 },
   { name: 'busy-load',          episodes: 1 },
-  { name: 'largest-cluster',    episodes: 2,  of: largestCluster },
+  { name: 'largest-cluster',    episodes: 5,  of: largestCluster },
   { name: 'single-node',        episodes: 2,  cost: 0.5, of: singleNode },
   { name: 'variations',         episodes: 2,  runs: 2, of: variations },
   { name: OTHER_SCENARIOS,      episodes: 1,  runs: 2, of: otherScenarios },
@@ -47,21 +49,26 @@ export const SHARES: readonly Shares[] = [
   // Only some hunts have these.
   { name: RARE_ASSERTIONS,      episodes: 12, of: rareAssertions },
   { name: 'open-leads',         episodes: 12, of: openLeads },
-  { name: 'bare-quorums',       episodes: 24 },
-  { name: 'twins',              episodes: 48 },
+  { name: 'bare-quorums',       episodes: 24, riders: false },
+  { name: 'twins',              episodes: 48, riders: false },
   { name: OWN_NEMESES,          episodes: 6 },
-  { name: USERS_SCENARIOS,      episodes: 8 },
-  { name: CHOSEN_SOURCE,        episodes: 48 },
+  { name: USERS_SCENARIOS,      episodes: 8,  riders: false },
+  { name: CHOSEN_SOURCE,        episodes: 48, riders: false },
   // Storms have taken its place. Flags may still name it.
   { name: 'faults-in-states' },
 ];
+
+/** Whether the source's episodes may get thread pauses and a crash beside their own faults. The standard ones do not. */
+export function takesRiders(source: string): boolean {
+  return SHARES.some(({ name, riders = true }) => name === source && riders);
+}
 
 /** The sources that have a share on this cluster, and that `--nemesis` and `--without` leave. */
 export function sharedSources(search: Search): SharedSource[] {
   const { target } = search.drawer;
   const isAllowed = (name: string) =>
     search.episodes && isScripted(target.givenOptions.nemeses) ? name === CHOSEN_SOURCE : !isLeftOut(name, target);
-  return SHARES.flatMap(({ episodes, runs, of = writtenScenarios, cost, ...row }) => {
+  return SHARES.flatMap(({ episodes, runs, of = writtenScenarios, cost, riders: _, ...row }) => {
     const share = search.episodes ? episodes : runs;
     const source = share && isAllowed(row.name) && of(search, row.name);
     return source ? { ...source, ...row, share, cost: search.episodes && cost } : [];

@@ -169,7 +169,7 @@ it('a kill at a function is no hold to wait for', async () => {
       { name, options: { at: 'rare' } },
       { name: 'kill', options: { cue: 'hold' } },
     ];
-    return withoutUnreachableCues({ ...target.plain(1), nemeses }, catalogue).nemeses.length;
+    return withoutUnreachableCues(nemeses, catalogue).length;
   };
   expect(['stall', 'kill'].map(leftBeside)).toEqual([2, 1]);
 });
