@@ -159,12 +159,13 @@ export default defineSystem({
       // Promise nothing with faulty clients and MACs. A request that the primary cannot authenticate makes the backups
       // of a correct PBFT change the view.
       if (faultyClients && authentication === 'macs') return undefined;
-      const { quorum, faulty } = quorumsOf(nodes);
-      // The primaries of up to f views in a row may be down. Each of these views doubles the timeout.
+      const { quorum } = quorumsOf(nodes);
+      // All nodes beyond a quorum may be down, which can be more than f, and may be the primaries of views in a row. The
+      // replicas wait out each of these views, and each doubles the timeout.
       return {
         // For adapters that spread this one, and have a field `byzantine` of their own.
         quorum,
-        electionMs: viewChangeTimeoutMs * 2 ** (faulty - 1),
+        electionMs: viewChangeTimeoutMs * (2 ** (nodes - quorum) - 1),
         backsOff: true,
         toleratedStallMs: viewChangeTimeoutMs / 2,
       };

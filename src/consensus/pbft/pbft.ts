@@ -367,7 +367,13 @@ export class Pbft implements Protocol<PbftMessage> {
       ...(active && { leader: primary }),
       term: view,
       commitIndex: this.executed,
-      lastIndex: this.lastAccepted(),
+      // A proven checkpoint replaces the slots below it, and a batch that others decided leaves only a record of its
+      // execution. Without these two, the log would seem to lose committed entries in a restart.
+      lastIndex: Math.max(
+        this.lastAccepted(),
+        this.checkpointing.provenCheckpoint.sequence,
+        this.executedBeforeRestart,
+      ),
       metrics: {
         pbft_view: view,
         pbft_is_primary: isPrimary ? 1 : 0,

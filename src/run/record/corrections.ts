@@ -344,6 +344,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ counts }) => 'byzantine' in counts.faults,
   },
   { revision: 27, what: 'which node keeps its old version', affects: ({ counts }) => 'upgrade' in counts.faults },
+  {
+    revision: 28,
+    what: 'the last index that a replica of PBFT reports, and how long its view changes may take',
+    affects: ({ options }) => options.system === 'pbft',
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -161,6 +161,30 @@ describe('a decision reported by other replicas', () => {
   });
 });
 
+describe('the last index that a replica reports', () => {
+  const restartsAlone = ({ world }: Lonely) => {
+    world.run(20);
+    world.crash('n4');
+    world.onSend = (sent) => (sent.to === 'n4' ? undefined : sent);
+    world.boot('n4');
+  };
+
+  it('does not fall in a restart after a batch that only others committed', () => {
+    const lonely = new Lonely();
+    expect(lonely.catchesUp(1)).toBe(true);
+    restartsAlone(lonely);
+    expect(lonely.state()).toMatchObject({ commitIndex: 0, lastIndex: 1 });
+  });
+
+  it('covers the slots that a proven checkpoint has replaced, before its state has arrived', () => {
+    const lonely = new Lonely({ logWindow: 4, checkpointInterval: 2 });
+    lonely.world.onSend = (sent) => (sent.to === 'n4' && sent.message.type !== 'Checkpoint' ? undefined : sent);
+    for (let more = 0; more < 3; more++) lonely.ask();
+    restartsAlone(lonely);
+    expect(lonely.state()).toMatchObject({ commitIndex: 0, lastIndex: 4 });
+  });
+});
+
 describe('known bugs', () => {
   it('a replica that receives no decisions stays behind, so no client has the answers of all correct replicas', () => {
     const lonely = new Lonely({}, 'pbft-readonly-starves-ordered-ops');
