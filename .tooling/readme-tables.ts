@@ -19,7 +19,6 @@ import {
   OF_RAFT,
 } from '../src/results/properties/catalogue.js';
 import { EXCUSE_RULES } from '../src/results/verdict/reasons.js';
-import { EFFECT_WORDS } from '../src/results/words/describe-caveats.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
 import { MODELS } from '../src/run/recordings/history-models.js';
 
@@ -109,10 +108,9 @@ function properties(): string {
 
 function reasons(): string {
   const rows = Object.entries(EXCUSE_RULES).map(
-    ([name, { effect, because }]) =>
-      `| \`${name}\` | ${effect === 'consequence' ? 'a consequence' : EFFECT_WORDS[effect].toLowerCase()} | ${because} |`,
+    ([name, { effect, because }]) => `| \`${name}\` | ${effect} | ${because} |`,
   );
-  return ['| reason | the finding is | because |', '| --- | --- | --- |', ...rows].join('\n');
+  return ['| reason | category | because |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
 /** What each profile requires in addition to those before it. */

@@ -175,7 +175,7 @@ class CrashChecker implements Checker {
 
   /** Undefined for a violation. A treason or an assertion may be recorded after the crash that it explains. */
   private markOf({ crash, excuse }: Seen): MarkReason | undefined {
-    if (this.timeline.isTraitor(crash.node, crash.timeUs)) return 'traitor';
+    if (excuse !== 'bad-disk' && this.timeline.isTraitor(crash.node, crash.timeUs)) return 'traitor';
     const { fromUs, toUs } = this.undisturbed;
     // That is no proof of a bug, because a peer may close a connection for reasons of its own.
     if (excuse === 'lost-connection' && fromUs + NEAR_US < crash.timeUs && crash.timeUs < toUs - NEAR_US)

@@ -95,6 +95,8 @@ class GuaranteeChecker implements Checker {
     const alike = found.filter((each) => each.verdict === verdict);
     const isJudged = alike.some(({ caveat }) => caveat === undefined);
     const worst = alike.filter(({ caveat }) => !isJudged || caveat === undefined);
+    // The summary of a key with a finding also holds for the keys without one, but not the other way round.
+    const told = worst.find(({ marked }) => verdict === 'valid' && marked?.length) ?? worst[0];
     const others = worst.length > 1 ? ` (the same holds for ${worst.length} of ${all.length} keys)` : '';
     const where =
       verdict === 'unknown' && worst.length < all.length
@@ -105,21 +107,14 @@ class GuaranteeChecker implements Checker {
       idle.length > 0
         ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to check: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
         : '';
-    const { marked = [] } = markedIn(found);
-    const excused = verdict === 'valid' ? marked.reduce((sum, { times = 1 }) => sum + times, 0) : 0;
-    const warning =
-      excused > 0
-        ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but dequeues with an unknown outcome can account for the loss.`
-        : '';
     const untested = worst.every((each) => each.untested) && { [NOT_TESTED]: worst[0]?.untested ?? '' };
-    const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
+    const result = this.undecided(`${where}${told?.summary.replace(/\.$/, '')}${others}.${skipped}`);
     return {
       ...result,
       facts: { ...result.facts, ...(idle.length > 0 && { keysNotJudged: idle.length }), ...untested },
       verdict,
       ...(verdict === 'unknown' && found.every((each) => each.idle) && { reason: 'thin-evidence' }),
       ...markedIn(found),
-      ...(excused > 0 && { caveat: 'warning' }),
       ...(!isJudged && { caveat: 'not-judged' }),
       anomalies: worthListing(
         found.flatMap(({ anomalies }) => anomalies),

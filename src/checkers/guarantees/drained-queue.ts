@@ -6,7 +6,7 @@ import { guarantee } from './checker.js';
  * Checks that a queue loses nothing (`total-queue`) in a run whose final operations dequeue until nothing is left. A
  * final dequeue that finds the queue empty counts as a drain. In most runs, faults leave some dequeues with an unknown
  * outcome, and repeating the run would not help. So a missing value that such a dequeue may have removed is only a
- * warning.
+ * finding to review.
  */
 export function drainedQueue(): Checker {
   const checker = guarantee('total-queue', { excusesRemovals: true });

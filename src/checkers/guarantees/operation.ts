@@ -50,7 +50,7 @@ export interface GuaranteeContext {
   readonly everyFinalRead?: boolean;
   /**
    * Only for `total-queue`. It applies if values are missing from a drained queue, but dequeues with an unknown outcome
-   * may have removed all of them. True: the verdict is `valid`, with a warning. False (the default): it is `unknown`.
+   * may have removed all of them. True: the verdict is `valid`, with a finding. False (the default): it is `unknown`.
    */
   readonly excusesRemovals?: boolean;
 }

@@ -1,3 +1,5 @@
+import type { MarkedFinding } from '../../core/contracts/checker.js';
+import type { MarkReason } from '../../core/contracts/marks.js';
 import type { Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count } from '../../core/kernel/count.js';
@@ -60,11 +62,11 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
     return anomaly('lost-value', title, [worst, drain], ['The queue was drained after that.']);
   });
   if (loss && !unknownDrain && lost.length > unknownRemovals.length) return invalid(loss);
-  const marked = loss ? [{ ...loss, reason: 'unrecorded' as const, times: lost.length }] : [];
+  const markedAs = (reason: MarkReason): MarkedFinding[] => (loss ? [{ ...loss, reason, times: lost.length }] : []);
   const repeated = twice > 0 ? `; it returned ${count(twice, 'value')} more often than enqueued, which is allowed` : '';
   if (excusesRemovals && lost.length > 0 && lost.length === missing.length && !unknownDrain) {
-    const summary = `The queue returned ${acknowledged - lost.length} of ${count(acknowledged, 'acknowledged value')} and nothing else${repeated}.`;
-    return { verdict: 'valid', summary, anomalies: [], marked };
+    const summary = `The queue returned every acknowledged value that no dequeue with an unknown outcome can have taken, and nothing else${repeated}.`;
+    return { verdict: 'valid', summary, anomalies: [], marked: markedAs('unknown-dequeue') };
   }
   if (missing.length > 0) {
     const why =
@@ -73,7 +75,7 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
       verdict: 'unknown',
       summary: `The queue never returned ${count(missing.length, 'acknowledged value')}, but ${why}${repeated}.`,
       anomalies: [],
-      marked,
+      marked: markedAs('unrecorded'),
     };
   }
   if (acknowledged === 0) return nothingToJudgeResult('No enqueue was acknowledged, so no value can be lost.');

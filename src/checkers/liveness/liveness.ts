@@ -302,6 +302,7 @@ export class LivenessChecks {
         members: this.members,
         absentNodes: this.absentNodes,
         mayStayDown: system.mayStayDown === true && health.kinds.size > 0,
+        traitors: limits.byzantine?.traitors ?? 0,
         standstill: this.standstill,
         words: system.words ?? LEADER_WORDS,
         leader:

@@ -25,6 +25,7 @@ export const MARK_REASONS = [
 
   // Traces and histories
   'unrecorded',
+  'unknown-dequeue',
   'incomplete-record',
   'timer-fault',
   'no-safety-property',

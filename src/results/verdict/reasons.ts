@@ -82,6 +82,7 @@ export const EXCUSE_RULES: Readonly<Record<MarkReason, ExcuseRule>> = {
 
   // Traces and histories
   unrecorded: { effect: 'unproven', because: 'an unrecorded event could explain the finding' },
+  'unknown-dequeue': { effect: 'excused', because: 'a dequeue with an unknown outcome may have taken the value' },
   'incomplete-record': { effect: 'inconclusive', because: 'the history or trace lacks what the check needs' },
   'timer-fault': { effect: 'excused', because: 'a fault had paused the node, or changed its clock or timeouts' },
   'no-safety-property': {

@@ -6,7 +6,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
 import { EXCUSE_RULES, type VerdictEffect } from '../verdict/reasons.js';
 
-export const EFFECT_WORDS: Readonly<Record<VerdictEffect, string>> = {
+const EFFECT_WORDS: Readonly<Record<VerdictEffect, string>> = {
   excused: 'Not counted as a violation',
   unproven: 'Unproven',
   inconclusive: 'Inconclusive',

@@ -214,6 +214,24 @@ describe('at rest', () => {
     });
     expect(markOf(await atRest({ role: 'candidate' }))).toBe('no-leader');
   });
+
+  it.each([
+    [{ n4: 2 }, 'n1 stayed the leader (n4 waited for a later term'],
+    [{ n4: 1 }, 'n4 did not follow the leader n1'],
+    [{ n3: 2, n4: 2 }, 'n3 and n4 did not follow the leader n1'],
+  ])('only up to f nodes may wait alone, and only for a later term: %j', async (waiting, said) => {
+    const follower = { up: true, role: 'follower', leader: 'n1', term: 1 } as const;
+    const changed: Record<string, NodeStatus> = { n1: { ...follower, role: 'leader' }, n2: follower, n3: follower };
+    for (const [node, term] of Object.entries(waiting)) changed[node] = { up: true, role: 'candidate', term };
+    const polls = Array.from(
+      { length: 20 },
+      (_, index) => ({ kind: 'statuses', timeUs: (5 + index) * 1e6, changed }) as const,
+    );
+    const later: LivenessEvent[] = [{ kind: 'rest', timeUs: 4e6 }, ...polls, { kind: 'rested', timeUs: 30e6 }];
+    const joined = ['n2', 'n3', 'n4'].map((node) => says(1, node, follower));
+    const history = [phase(0, 'load'), says(0, 'n1', { role: 'leader', term: 1 }), ...joined];
+    expect((await judged(history, { later }))['at-rest']?.summary).toContain(said);
+  });
 });
 
 describe('a traitor', () => {

@@ -48,7 +48,7 @@ const MOST_REAL_US = usFromMs(60_000);
 
 /** What the run has shown when its last phase begins. */
 export interface RunSoFar
-  extends Pick<SettledOptions, 'leader' | 'electionUs' | 'meanLeadUs' | 'mayStayDown'>,
+  extends Pick<SettledOptions, 'leader' | 'electionUs' | 'meanLeadUs' | 'mayStayDown' | 'traitors'>,
     IdleRequestOptions {
   /** Without those that have had a twin or amnesia. */
   readonly nodes: readonly NodeId[];

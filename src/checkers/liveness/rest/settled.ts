@@ -44,6 +44,8 @@ export interface SettledOptions {
   readonly meanLeadUs: Micros;
   /** Whether the adapter allows a node to stay down after a fault. Default: false. */
   readonly mayStayDown?: boolean;
+  /** How many traitors the system tolerates. Default: 0. */
+  readonly traitors?: number;
 }
 
 /** The goal that, without load and faults, every node answers and belongs to the cluster, and one leader stays. */
@@ -122,7 +124,10 @@ export class SettledGoal implements ConvergenceGoal {
         ? 'the node was up'
         : `all ${nodes.length} ${this.health.copied.size > 0 ? 'honest ' : ''}nodes were up`;
     if (leader === 'none' || !this.lead) return all;
-    return `${all}, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}`;
+    const ahead = this.waitingAhead(this.lead.node);
+    const waiting =
+      ahead.length > 0 ? ` (${enumerated(ahead)} waited for a later ${words.term}, which too few nodes wanted)` : '';
+    return `${all}, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}${waiting}`;
   }
 
   private missing(): UnmetGoal | undefined {
@@ -183,11 +188,26 @@ export class SettledGoal implements ConvergenceGoal {
     return this.health.copied.size > 0 && [...this.answers.values()].every(isFollowing);
   }
 
-  /** The nodes whose status shows that they do not follow `leader`. */
+  /**
+   * The nodes that have given up on `leader` alone. Where f nodes may lie, the others join a view change only once f+1
+   * ask for it, and a node never returns to an earlier view (PBFT §4.5.2). So up to f correct nodes may wait for ever.
+   */
+  private waitingAhead(leader: NodeId): NodeId[] {
+    const { nodes, traitors = 0 } = this.options;
+    const leaderTerm = this.termOf(leader) ?? Infinity;
+    const ahead = nodes.filter((node) => {
+      const { role, term = -Infinity } = this.answers.get(node) ?? {};
+      return role === 'candidate' && term > leaderTerm;
+    });
+    return ahead.length <= traitors ? ahead : [];
+  }
+
+  /** The nodes whose status shows that they do not follow `leader`, although they should. */
   private dissenters(leader: NodeId): NodeId[] {
+    const ahead = this.waitingAhead(leader);
     return this.options.nodes.filter((node) => {
       const { role = 'follower', leader: named = leader } = this.answers.get(node) ?? {};
-      return node !== leader && (role !== 'follower' || named !== leader);
+      return node !== leader && !ahead.includes(node) && (role !== 'follower' || named !== leader);
     });
   }
 }

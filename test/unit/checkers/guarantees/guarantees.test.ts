@@ -104,7 +104,7 @@ describe('a guarantee weaker than linearizability', () => {
 
   it.each([
     [1, { verdict: 'invalid' }],
-    [2, { verdict: 'valid', caveat: 'warning', summary: expect.stringContaining('2 acknowledged values never came') }],
+    [2, { verdict: 'valid', marked: [{ reason: 'unknown-dequeue', kind: 'lost-value', times: 2 }] }],
   ])('in a run, excuses one missing value for each of %i dequeues with an unknown outcome', async (open, result) => {
     const checker = drainedQueue();
     const history: RunEvent[] = [

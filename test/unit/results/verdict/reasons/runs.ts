@@ -9,7 +9,7 @@ import { type AvailabilityOptions, availability } from '../../../../../src/check
 import { BRIEF_RUN } from '../../../../../src/consensus/mutants/raft/triggers.js';
 import type { Checker, CheckResult } from '../../../../../src/core/contracts/checker.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
-import type { RunEvent } from '../../../../../src/core/history/events.js';
+import type { CrashEvent, RunEvent } from '../../../../../src/core/history/events.js';
 import { applyReasons } from '../../../../../src/results/verdict/apply-reasons.js';
 import { setAsideKnownFailures } from '../../../../../src/results/verdict/known-findings.js';
 import raft from '../../../../../src/systems/raft.js';
@@ -63,6 +63,15 @@ async function refusing(
 
 export const OF_RUNS = {
   unrecorded: pair(
+    (isOfConnection) => {
+      const crash = { ...panic(10e6), hasSurvived: true } as CrashEvent;
+      const lost = { kind: 'note', timeUs: crash.timeUs, text: '', excuse: 'lost-connection', crash } as const;
+      return check(crashChecker(), phase(0, 'load'), isOfConnection ? lost : crash);
+    },
+    true,
+    false,
+  ),
+  'unknown-dequeue': pair(
     (end) => {
       const removal = [invoke(2, 1, 'dequeue'), end(3, 1, 'dequeue')];
       const drain = [phase(4, 'final'), ...done(5, 6, 0, 'dequeue')];
