@@ -1,4 +1,5 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
+import { byzantinePromiseOf } from '../../../core/contracts/tolerance.js';
 import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { type Catalogue, originOf, pluginNamesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { RequiredRun } from '../../planner/requirement.js';
@@ -10,6 +11,9 @@ import { type SystemOnBackend, sharesWithSimulator } from './system-on-backend.j
 
 /** Operations a second in the long runs. They keep their length, and so their faults, at a quarter of the cost. */
 const RATE = 40;
+
+/** The same for a protocol that tolerates traitors: its nodes all send to each other, so an operation costs over twice as much. */
+const BYZANTINE_RATE = 20;
 
 /** Runs on servers that add little: the calibration has the highest rate, and another run has every kind of fault. */
 const REPEATING: readonly unknown[] = ['highest rate', 'classic sequences'];
@@ -26,7 +30,8 @@ export function trimPlannedRuns(
   place: SystemOnBackend,
 ): { readonly steps: readonly RequiredRun[]; readonly leftOut: string[] } {
   if (!isTrimmed(place)) return { steps, leftOut: [] };
-  const { options, catalogue, backend, traits } = place;
+  const { options, catalogue, backend, traits, system, systemOptions, nodes } = place;
+  const rate = byzantinePromiseOf(system, systemOptions, nodes)?.traitors ? BYZANTINE_RATE : RATE;
   const main = steps[0]?.options.workload;
   const leftOut = new Set<string>();
   const trimmed = steps.flatMap((step): RequiredRun[] => {
@@ -41,7 +46,7 @@ export function trimPlannedRuns(
     }
     // The last run of a workload has all nemeses.
     if (workload !== main && step !== steps.findLast((each) => each.options.workload === workload)) return [];
-    return [withRateCap(RATE, step, options)];
+    return [withRateCap(rate, step, options)];
   });
   return { steps: trimmed, leftOut: [...leftOut] };
 }

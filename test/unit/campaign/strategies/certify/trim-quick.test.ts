@@ -29,6 +29,10 @@ describe('the profile quick', () => {
     expect(rates).toEqual(new Set([40]));
   });
 
+  it('halves that rate for a system that tolerates traitors', async () => {
+    expect((await plan({ system: 'pbft', nodes: 4, systemOptions: {} })).rates).toEqual(new Set([20]));
+  });
+
   it('keeps the rate that the user gave', async () => {
     expect((await plan({ drawnLoad: [] })).rates).toEqual(new Set([200]));
   });
