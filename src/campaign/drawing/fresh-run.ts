@@ -123,11 +123,13 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
   const parts = (group || [workload]).map((each) =>
     drawWorkloadOptions(target, each, { isBusy, hasDefaults, faultTempo }, group ? random.fork(each.name) : random),
   );
+  // The run with the defaults is the last resort, so no scenario may make it too small.
+  const leastNodes = outline.hasDefaults ? (system.leastNodes ?? 1) : 1;
   return {
     system: system.name,
     systemOptions,
     backend: target.backend,
-    nodes: target.drawsSizes ? target.nearestSize(wishes.nodes ?? outline.nodes) : outline.nodes,
+    nodes: target.drawsSizes ? target.nearestSize(Math.max(leastNodes, wishes.nodes ?? outline.nodes)) : outline.nodes,
     ...combineWorkloads(parts),
     nemeses,
     timeLimitMs,
