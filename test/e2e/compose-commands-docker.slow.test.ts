@@ -134,7 +134,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     const folder = project();
     const shell = { FORGETS: 'yes' };
     const flags = ['--runs', '8', '--jobs', '2', '--seed', '1', '--results', join(folder, 'results')];
-    const { stdout, exitCode } = await quickAssay(folder, ['hunt', '--compose', '.', ...flags], shell);
+    const { stdout, exitCode } = await quickAssay(folder, ['hunt', '--compose', '.', ...flags, '--verbose'], shell);
     expect(exitCode, stdout).toBe(1);
     expect(stdout).toMatch(/n1 \(keeper\).*finally_compare/s);
     const resumed = await quickAssay(temporaryFolder(), ['hunt', 'compose', '--resume', 'latest', ...flags], shell);

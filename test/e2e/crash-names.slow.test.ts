@@ -92,6 +92,8 @@ describe.skipIf(await lacksSupervisor())('a crash without a panic', () => {
     const adapter = readFileSync(project.path('systems/dies.ts'), 'utf8');
     const declared = adapter.replace('leaderless: true', "leaderless: true, diskStallLines: ['disk stall']");
     writeFileSync(project.path('systems/allowed.ts'), declared.replace("name: 'dies'", "name: 'allowed'"));
-    expect(await project.assay(run.replace('dies', 'allowed'))).toMatch(/^0: .* stops or panics on a stalled disk/);
+    expect(await project.assay(`${run.replace('dies', 'allowed')} --verbose`)).toMatch(
+      /^0: .* stops or panics on a stalled disk/,
+    );
   });
 });

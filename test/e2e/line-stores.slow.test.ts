@@ -18,7 +18,7 @@ const REPLACE = 'membership:change=replace,rounds=1,interval=2s,duration=1s';
 /** Expects a valid run in which every fault took effect and the replicas were compared. Returns the nodes' logs. */
 async function logsOfValidRun(flags: string): Promise<string> {
   const folder = temporaryFolder();
-  const command = `run ${flags} --snapshot-entries 10 --chunk-bytes 64 --seed 1`;
+  const command = `run ${flags} --snapshot-entries 10 --chunk-bytes 64 --seed 1 --verbose`;
   const { exitCode, stdout } = await assay(folder, command.split(' '));
   const output = stdout.replace(/\s+/g, ' ');
   expect(exitCode, stdout).toBe(0);

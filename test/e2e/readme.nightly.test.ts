@@ -12,7 +12,10 @@ it.skipIf(lacksPackages() || (await lacksSupervisor()))(
   async () => {
     const [, command = 'no command'] = /^npx --no assay (certify .*)/m.exec(readme) ?? [];
     const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
-    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/lost the rename to \S+\/snap\/db /)]);
+    expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([
+      1,
+      expect.stringMatching(/lost the rename to \S+\/snap\/db /),
+    ]);
   },
   1_500_000,
 );

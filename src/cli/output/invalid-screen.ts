@@ -59,7 +59,7 @@ export function invalidScreen(record: CampaignRecord, parts: InvalidScreenParts)
   const counts = texts([describeSetAside(record), describeWarnings(record)]).join(' ');
 
   const byImportance = [
-    ...[table, urgent, links.slice(0, 1), steps.slice(1), [whole], headings, details],
+    ...[table, urgent, links.slice(0, 1), details.slice(0, 1), steps.slice(1), [whole], headings, details.slice(1)],
     ...[links.slice(1), notes, commands],
   ].flat();
   return fitted(byImportance, MOST_LINES.invalid, (shown) => {

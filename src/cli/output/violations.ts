@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { count, grouped } from '../../core/kernel/count.js';
+import { withoutJson } from '../../core/kernel/log-lines.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { hangingIndent } from '../../results/report/wrap.js';
 import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
@@ -61,15 +62,15 @@ export function describeFrequency({ checker, runs, firstRun, after }: FoundFailu
   return ` (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${after ? `, each time after ${after}` : ''}`;
 }
 
-/** Sentences about what came with a failure, and whether it can be repeated. */
+/** Sentences about whether a failure can be repeated, and what came with it. */
 export function failureNotes(counted: CountedFailure, record: CampaignRecord): string[] {
   const { story, reproduced, divergence, gaveUp, cameBack } = counted.failure;
   return texts([
-    ...describeAlsoFound(counted, record),
     story && reproduced === false && NOT_REPRODUCED_NOTE,
     divergence,
-    gaveUp,
     cameBack && describeRecurrence(cameBack),
+    gaveUp,
+    ...describeAlsoFound(counted, record),
   ]);
 }
 
@@ -97,14 +98,16 @@ function ofFailure(counted: CountedFailure, record: CampaignRecord, results: str
 
 function ofCause({ name, runs, shortest }: RunsWithCause, results: string, needsStory: boolean): Violation {
   const { runId, headline, backend } = shortest;
-  const story = needsStory ? storedStoryOf(join(results, runId)) : [];
+  const { story = [], title } = (needsStory && storedStoryOf(join(results, runId))) || {};
+  const sentences = splitHeadline(headline, Number.POSITIVE_INFINITY);
+  // The story ends with the violation. The further sentences name the faults, the nodes and what a disk lost.
+  const rest = title && sentences.headline.includes(title.slice(1)) ? sentences.rest : headline;
   return {
     name,
     heading: `${name} in ${count(runs.length, 'run')}, first in ${rewordForUsers(runs[0]?.title ?? '')}`,
     story,
     headline,
-    // The story ends with the first sentence of the headline. The others name the faults and the nodes.
-    notes: texts([story.length > 0 && (splitHeadline(headline, Number.POSITIVE_INFINITY).rest || undefined)]),
+    notes: story.length > 0 && rest ? [rest] : [],
     links: texts([
       reportLine(results, runId),
       traitsByName(backend).replayable && `  ${debugLine(results, runId)}`,
@@ -113,14 +116,19 @@ function ofCause({ name, runs, shortest }: RunsWithCause, results: string, needs
   };
 }
 
-/** Empty if the run's folder is gone or damaged: the campaign's record still has the headline. */
-function storedStoryOf(folder: string): readonly string[] {
+/** Undefined if the run's folder is gone or damaged: the campaign's record still has the headline. */
+function storedStoryOf(folder: string): { story: readonly string[]; title: string } | undefined {
   try {
     const run = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, RUN_RECORD_FILE), 'utf8')));
     const finding = mainFindingOf(run);
-    return run.story ?? (finding ? checkerStoryOf(finding, 'brief').steps : []);
+    return (
+      finding && {
+        story: run.story ?? checkerStoryOf(finding, 'brief').steps,
+        title: withoutJson(finding.anomaly.title),
+      }
+    );
   } catch {
-    return [];
+    return undefined;
   }
 }
 

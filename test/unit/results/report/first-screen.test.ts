@@ -150,10 +150,14 @@ describe('the end of a campaign on the terminal', () => {
     const { record: failed, folder } = writeSampleRun(join(root, 'failed'), { verdict: 'invalid', seconds: 5 });
     const results = mkdtempSync(join(root, 'results-'));
     renameSync(folder, join(results, failed.id));
-    const record = { ...sampleCampaign([failed]), finished: false };
+    const campaign = sampleCampaign([failed]);
+    const headline = `${failed.checks[0]?.anomalies[0]?.title}. No fault was active.`;
+    const record = { ...campaign, runs: campaign.runs.map((each) => ({ ...each, headline })), finished: false };
     const lines = screenOf(record, false, join(results, 'campaign'));
     const screen = lines.join(' ').replace(/\s+/g, ' ');
-    expect(screen).toMatch(/ 1\. Process 1 wrote 41 to k9.*No certificate was written\. .*Next: Shrink /);
+    expect(screen).toMatch(
+      / 1\. Process 1 wrote 41 to k9.*No fault was active.*No certificate was written\. .*Next: Shrink /,
+    );
     expect(screen.match(/n5 answered a read of k9 with 41/g)).toHaveLength(1);
     expect(screenOf({ ...record, finished: true }).join(' ')).not.toContain('No certificate');
   });
