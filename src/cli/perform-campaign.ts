@@ -14,6 +14,7 @@ import { colours } from '../results/report/terminal-colours.js';
 import { type BugFolder, requireWritable } from '../results/store/bug-folder.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
+import { withViolationOnce } from '../results/story/told-once.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
 import { type FailureId, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { byCause } from '../results/verdict/occurrences.js';
@@ -85,7 +86,7 @@ export async function performCampaign(
       tell(
         `${verdictWord('invalid')}: ${nameOf(failure)} ${where}`,
         // A story ends with its violation. The summary tells the circumstances.
-        steps.length > 0 ? renderAbridgedStory(steps) : `  ${splitHeadline(headline).headline}`,
+        steps.length > 0 ? renderAbridgedStory(withViolationOnce(steps)) : `  ${splitHeadline(headline).headline}`,
       );
     };
     let search: CampaignRecord | undefined;
@@ -132,7 +133,7 @@ export async function performCampaign(
         const sign = cause ? `, perhaps another symptom of ${nameOf(cause)}` : '';
         tellOnce(failure, `in run ${grouped(failure.firstRun)}${sign}`, failure.headline);
         const runId = failure.awaitsShrinking && !failFast && !cause && failure.smallest?.runId;
-        if (!runId) return;
+        if (!runId || signal.aborted) return;
         const command = shrinkCommand(failure, resolve(results), runId);
         tell(colours.dim(`  The search continues. To shrink ${nameOf(failure)} now: ${command}`));
       },

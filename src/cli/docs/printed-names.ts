@@ -57,8 +57,12 @@ export function printedNameTopics(): Topic[] {
     ),
     ...pointTopics('Raft', [...Object.values(RAFT_POINTS), ...Object.values(MESSAGE_POINTS)]),
     ...pointTopics('PBFT', Object.values(PBFT_POINTS)),
-    ...CONFORMANCE_CASES.map(({ name, rule, section, script }) =>
-      entry('32-conformance', name, `a case of the conformance suite (${section}). ${rule}\n  Steps: ${script}`),
+    ...CONFORMANCE_CASES.map(({ name, rule, section }) =>
+      entry(
+        '32-conformance',
+        name,
+        `a case of the conformance suite (${section}). ${rule} \`assay run SYSTEM --scenario ${name}\` plays it.`,
+      ),
     ),
     ...BUILT_IN_SCENARIOS.map(scenarioTopic),
   ];

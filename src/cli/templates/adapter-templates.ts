@@ -220,7 +220,7 @@ function lentClient({ name }: KnownServer, todos: readonly string[]): string {
 
 function ownClient(statusPath: string, isByzantine = false): string {
   if (isByzantine) return byzantineFields(true);
-  return `  // For a server that answers lines of text, use \`lineClient\`, and \`tcpConnection\` in \`status\`: see \`npx --no assay docs adapter\`.
+  return `  // For a server that answers lines of text, use \`lineClient\`, and \`tcpConnection\` in \`status\`: see \`npx --no assay docs clients\`.
   // For a client library, use \`connectedClient\` with its \`refusals\`, and let \`status\` connect to \`address(node)\`.
   client: (context) =>
     httpClient(context, {
