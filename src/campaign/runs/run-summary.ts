@@ -148,10 +148,12 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
   const [workloads, failedWorkloads] = [workloadNamesOf(run.options), failedWorkloadsOf(run)];
   const isJudged = (name: string): boolean =>
     run.checks.some(({ workload, caveat, isPartial }) => workload === name && (caveat !== 'not-judged' || isPartial));
+  // A run that failed before any workload was judged must still appear in the grid.
+  const judged = workloads.filter(isJudged);
   return {
     runId: run.id,
     ...matrixCellOf(run.options, title),
-    ...(workloads.length > 1 && { workloads: workloads.filter(isJudged) }),
+    ...(workloads.length > 1 && { workloads: judged.length > 0 || run.verdict === 'valid' ? judged : workloads }),
     ...(failedWorkloads.length > 0 && { failedWorkloads }),
     verdict: run.verdict,
     headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? verdictSentences(run).join(' '),

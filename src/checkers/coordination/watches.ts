@@ -93,6 +93,8 @@ class WatchedEventsChecker extends StepChecker {
           : undefined;
     return this.result('Wrong events', this.counts, {
       verdict: unknownReason === undefined ? 'valid' : 'unknown',
+      // If watches and writes succeeded, the silence may be a bug.
+      ...((written === 0 || watches === 0) && unknownReason !== undefined && { reason: 'thin-evidence' }),
       // Each event that came was judged. Those that did not come are a matter of liveness.
       ...(unknownReason !== undefined && { isSafety: false }),
       summary:

@@ -53,6 +53,7 @@ class LedgersChecker implements Checker {
     return {
       checker: this.name,
       verdict,
+      ...(verdict === 'unknown' && { reason: 'thin-evidence' }),
       summary: this.summary(anomalies),
       anomalies,
       facts: { ledgers: this.ledgers.size, ...this.counts, ...(untested && { [NOT_TESTED]: untested }) },

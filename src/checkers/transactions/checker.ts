@@ -52,9 +52,11 @@ class TransactionsChecker implements Checker {
     for (const pair of this.pairing.pending()) this.add(pair);
     const result = analyse(this.log, { ...this.options, timeoutMs: budgetMs });
     const violations = result.anomalies.filter(({ excludes }) => excludes.includes(result.isolation));
+    const isThin = result.verdict === 'unknown' && (this.log.committed === 0 || this.log.reads === 0);
     return this.answers.addedTo({
       checker: this.name,
       verdict: result.verdict,
+      ...(isThin && { reason: 'thin-evidence' }),
       summary: summary(result),
       anomalies: violations.map((anomaly) => this.anomaly(anomaly)),
       facts: {

@@ -59,7 +59,7 @@ export class TxnAnswerCheck {
     if (first !== undefined) {
       const others = this.wrong > 1 ? ` (in total, ${count(this.wrong, 'transaction')} got such answers)` : '';
       const also = result.verdict === 'invalid' ? ` If the writes were executed as requested: ${result.summary}` : '';
-      const { caveat: _, ...rest } = result;
+      const { caveat: _, reason: _reason, ...rest } = result;
       const { excluded: __, 'not excluded': ___, ...facts } = result.facts;
       return {
         ...rest,

@@ -63,9 +63,11 @@ function withoutVeto(result: CheckResult): CheckResult {
 
 /** The checks of liveness judge the cluster as a whole, so the other workloads may hide that this one is not served. */
 function stuckWarning(name: string, unanswered: number, result: CheckResult): Partial<CheckResult> {
-  if (withoutVeto(result).verdict !== 'valid') return {};
+  const { verdict, caveat } = withoutVeto(result);
+  if (verdict !== 'valid') return {};
   const stuck = `The last ${unanswered} operations of ${name} had no answer. To judge that, pass --workload ${name}.`;
-  return { caveat: 'warning', summary: `${stuck} ${result.summary}` };
+  // A workload that was not checked must not come to count as checked.
+  return { caveat: caveat === 'not-judged' ? caveat : 'warning', summary: `${stuck} ${result.summary}` };
 }
 
 /** @throws AssayError `plugin` if there are none */

@@ -178,6 +178,20 @@ describe('each of several workloads', () => {
     expect((await checker?.conclude(0))?.caveat).toBe(caveat);
   });
 
+  it.each(['register', 'append', 'lock', 'transfer', 'watch', 'list-append', 'rw-register', 'long-fork'])(
+    'is not checked if none of its many operations had an answer: %s',
+    async (name) => {
+      const run = start(combinedWorkload([builtIn(name), own('other', { checkers: () => checkersOf({}) })]));
+      const checkers = run.checkers().filter(({ workload }) => workload === name);
+      for (const [process, operation] of draw(run, 200).entries())
+        for (const kind of ['invoke', 'info'] as const)
+          for (const checker of checkers) checker.observe({ ...operation, kind, timeUs: process, process });
+      const results = await Promise.all(checkers.map((checker) => checker.conclude(1000)));
+      expect(results[0]).toMatchObject({ caveat: 'not-judged', summary: expect.stringContaining('had no answer') });
+      expect(results.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
+    },
+  );
+
   it('learns of the object that it has drawn, and wraps only its own operations', async () => {
     const drawn = { f: 'write', key: 'x', value: 1 };
     const learnt: Operation[] = [];
