@@ -21,6 +21,8 @@ import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './twins.js';
 export interface StandardScenario extends Scenario {
   readonly confirmedBy: readonly FaultKind[];
   readonly variants: readonly Steps[];
+  /** Whether a run that begins with it has only the workload that it `prefers`. Default: false. */
+  readonly isAlone?: boolean;
 }
 
 const SOURCE = 'standard-scenarios';

@@ -91,7 +91,8 @@ export class RunDrawer {
   }
 
   /** A run that plays only this scenario. It has few nodes, unless a step asks for more. */
-  drawScenario({ name, variants, prefers, needs }: Scenario, seed: number): Promise<DrawnRun> {
+  drawScenario(scenario: Scenario & Pick<StandardScenario, 'isAlone'>, seed: number): Promise<DrawnRun> {
+    const { name, variants, prefers, needs, isAlone } = scenario;
     const { target } = this;
     const plain = target.plain(seed);
     const workload = target.workloads.find((each) => each.name === prefers) ?? target.workloadOf(plain);
@@ -101,7 +102,7 @@ export class RunDrawer {
       : Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
     return this.firstPossible(seed, {
       table: tableOf(variants, name),
-      outline: { nodes, workload, isAlone: workload.name === prefers },
+      outline: { nodes, workload, isAlone },
     });
   }
 

@@ -186,21 +186,26 @@ describe("a server's hunt", () => {
     expect(partly(record)).toEqual([]);
   });
 
-  it('lets costly cases wait for their allowance, plays them all in the end, and draws the same other runs', async () => {
-    /** Each run of cases costs more than the suite may take at once, and each other run twice as much. */
-    const costly: Change = (names, { options }) => {
-      const length = countEpisodes(options);
-      const work = (names.some((name) => name !== LOT) ? 700_000 : 1_400_000) / length;
-      const episodes = Array(length).fill({ work, wallMs: 1, reached: [], failures: [] });
-      return { yields: { start: { work: 100, reached: [] }, episodes } };
-    };
+  describe('whose cases are costly', () => {
     const isOfSuite = (run: RunOptions) => casesIn(run).some((name) => name !== LOT);
-    const [one, many] = [await hunted(ETCD, { runs: 30 }, costly), await hunted(ETCD, { runs: 30 }, costly, 8)];
-    expect(one.made.map((run) => (isOfSuite(run) ? 'c' : '-')).join('')).toMatch(/^--c(-{1,3}c)+-*$/);
-    expect(namesWith(one.record, 'unplayed')).toEqual([]);
-    expect(one.played.toSorted()).toEqual(namesWith(one.record, 'passed').toSorted());
-    const drawn = ({ made }: typeof one) => made.filter((run) => !isOfSuite(run));
-    expect(drawn(many)).toEqual(expect.arrayContaining(drawn(one)));
+    /** Each run of cases costs more than the suite may take at once, and each other run twice as much. */
+    const costly: Change = (names, request) => {
+      const length = countEpisodes(request.options);
+      const work = (isOfSuite(request.options) ? 700_000 : 1_400_000) / length;
+      const episodes = Array(length).fill({ work, wallMs: 1, reached: [], failures: [] });
+      return { ...stalling(names, request), yields: { start: { work: 100, reached: [] }, episodes } };
+    };
+
+    it('lets them wait for their allowance, gives no second try before all first ones, and draws the same other runs', async () => {
+      // Results teach only 36 turns later.
+      const [one, many] = [await hunted(ETCD, { runs: 52 }, costly), await hunted(ETCD, { runs: 54 }, costly, 8)];
+      expect(one.made.map((run) => (isOfSuite(run) ? 'c' : '-')).join('')).toMatch(/^--c(-{1,3}c)+-*$/);
+      expect(namesWith(one.record, 'unplayed')).toEqual([]);
+      expect(one.played.slice(0, -1).toSorted()).toEqual([FIRST.name, ...namesWith(one.record, 'passed')].toSorted());
+      expect(one.played.at(-1)).toBe(FIRST.name);
+      const drawn = ({ made }: typeof one) => made.filter((run) => !isOfSuite(run));
+      expect(drawn(many)).toEqual(expect.arrayContaining(drawn(one)));
+    });
   });
 
   it('makes the same runs on any number of threads', async () => {

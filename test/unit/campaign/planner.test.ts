@@ -7,6 +7,7 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { BUILT_IN_SCENARIOS } from '../../../src/scenarios/index.js';
+import { STANDARD_SCENARIOS, type StandardScenario } from '../../../src/scenarios/standard.js';
 import { casesIn, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
@@ -56,6 +57,13 @@ describe('the planner', () => {
     const { made } = await hunted({ ...guest, without: ['other-scenarios'] }, catalogue, 40, [usual, ...table]);
     const faults = made.map(({ nemeses }) => nemeses.map(({ name }) => name)).filter(({ length }) => length > 2);
     expect(new Set(faults.map(String)).size).toBeGreaterThan(3);
+  });
+
+  it("gives a server's standard scenarios all workloads, whichever comes first", async () => {
+    const drawer = new RunDrawer({ ...ETCD, episodes: true }, withImaginaryServers(catalogue));
+    const first = STANDARD_SCENARIOS.find(({ prefers }) => prefers === 'append') as StandardScenario;
+    expect((await drawer.drawScenarios([first], 1)).run.workload).toMatch(/register,.*append/);
+    expect((await drawer.drawScenarios([{ ...first, isAlone: true }], 1)).run.workload).toBe('append');
   });
 
   it('keeps the scenarios that a cluster draws if the other scenarios are left out', () => {

@@ -74,7 +74,11 @@ export class ConformanceRuns implements Source {
     const own = batches
       .filter((_, index) => isOfShard((firstNumber + index - 1) % overlap.shares, record.shard))
       .flat();
-    const [batch = []] = suite.batchesOf(suite.open().filter((each) => own.includes(each)));
+    const open = suite.open();
+    const due = own.filter((each) => open.includes(each));
+    // A case that was not reached is costly, so its second try waits for the others' first.
+    const unplayed = due.filter(({ name }) => suite.rowOf(name).result === 'unplayed');
+    const [batch = []] = suite.batchesOf(unplayed.length > 0 ? unplayed : due);
     const seed = hash32(batch.map(({ name }) => `${name} ${suite.rowOf(name).tries}`).join(), options.seed);
     const plan = await this.planOf(batch, seed);
     this.followedAt = next;

@@ -98,7 +98,11 @@ export async function runsForMissingEvidence(
     })),
     ...lack.workloads.map((name) => ({
       label: `workload ${name}`,
-      scenarios: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({ ...each, prefers: name })),
+      scenarios: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({
+        ...each,
+        prefers: name,
+        isAlone: true,
+      })),
     })),
   ];
 }
