@@ -4,7 +4,10 @@ import type { Property } from '../../core/contracts/property.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
+import type { CaveatCount, Caveats } from '../store/caveats.js';
 import type { PropertyCount, PropertyRow, PropertyStatus } from '../store/properties.js';
+import { caveatsOf } from '../verdict/caveats.js';
+import { caveatRows, timesOf } from '../words/describe-caveats.js';
 import { casesLackingFor } from './cases.js';
 import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
 import type { JudgedRun } from './claim.js';
@@ -25,12 +28,26 @@ export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
 
 /** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
 export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
-  return tableOf(propertyCountsOf(campaign), replaysBesideRuns(campaign) === 0)
+  const caveats = caveatsOf(campaign);
+  const counts = propertyCountsOf(campaign).map((property) => withExpectedEffects(property, caveats));
+  return tableOf(counts, replaysBesideRuns(campaign) === 0)
     .filter(({ status }) => campaign.properties !== undefined || status === 'broken')
     .map((row) => {
       const lacks = row.status === 'holds' && casesLackingFor(row.name, campaign);
       return lacks ? { ...row, status: 'partly', summary: `${row.summary}; ${lacks}` } : row;
     });
+}
+
+/**
+ * Before version 1.0, a property's expected effects were counted as findings. It cannot have more findings to review than
+ * its checks have, so the rest are expected.
+ */
+function withExpectedEffects(property: PropertyCount, caveats: Caveats): PropertyCount {
+  const rows = caveatRows(caveats);
+  const own = (all: readonly CaveatCount[]): number =>
+    timesOf(all.filter(({ checker }) => property.checks.includes(checker)));
+  const expected = Math.min(property.excused - own(rows.marked), own(rows.expected));
+  return expected > (property.expected ?? 0) ? { ...property, expected } : property;
 }
 
 /** Replays of stored bugs break properties too, but are not among the runs that the campaign counts. */

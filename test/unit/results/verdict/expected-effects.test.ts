@@ -68,4 +68,11 @@ describe('two exits that name a disk error, and one that does not', () => {
     const page = caveatsSection(caveatsOf(record))?.text;
     expect(page).toMatch(/id="findings".*report\.html.*n2 is lost.*id="expected".*n1 is full/s);
   });
+
+  it('are counted apart in a campaign of an older version, which stored them all as findings', async () => {
+    const { record } = await huntChecks([[check], [check]]);
+    const older = JSON.parse(JSON.stringify(record, (name, value) => (name === 'expected' ? undefined : value)));
+    expect(describeSetAside(older)).toBe('2 findings to review. 4 exits after disk faults, as expected.');
+    expect(propertiesOfCampaign(older)).toEqual(propertiesOfCampaign(record));
+  });
 });
