@@ -26,6 +26,9 @@ const MOST_NAMED = 4;
 /** About one line of the page. */
 const LONGEST_FAULTS = 130;
 
+/** With these, a certification can test less than its profile. Its command has them only if they differ from the default. */
+const FLAGS_OF_SCOPE = /(?<= )--(?:varied-runs|workload) \S+/g;
+
 interface Answer {
   readonly name: string;
   readonly text: string | undefined;
@@ -37,7 +40,9 @@ interface Answer {
 export function openingLines(certificate: Certificate): string[] {
   const { properties = [], advice = '', failures: [first] = [] } = certificate;
   const answers = answersOf(certificate).map(({ name, text }) => `${name}: ${text}`);
-  const failure = first ? [`First failure: ${first.name}. ${firstSentenceOf(first.headline)} (${first.runId})`] : [];
+  const failure = first
+    ? [`First failure: ${failureNameOf(first)}. ${firstSentenceOf(first.headline)} (${first.runId})`]
+    : [];
   return [advice, ...failure, '', ...propertyLines(properties, { columns: 100 }), '', ...answers, ''];
 }
 
@@ -45,7 +50,7 @@ export function certificateBanner(certificate: Certificate): Markup {
   const { verdict, startedAt, system, subject = system, advice, statement, failures: [first] = [] } = certificate;
   const failure =
     first &&
-    html`<dt><a href="#failures">First failure</a></dt><dd><a href="${reportUrlOf(first.runId)}"><b>${first.name}</b>: ${firstSentenceOf(first.headline)}</a></dd>`;
+    html`<dt><a href="#failures">First failure</a></dt><dd><a href="${reportUrlOf(first.runId)}"><b>${failureNameOf(first)}</b>: ${firstSentenceOf(first.headline)}</a></dd>`;
   const answers = [{ name: 'Result', text: statement }, ...answersOf(certificate)].map(
     ({ name, text, link }: Answer) =>
       html`<dt>${link ? html`<a href="${link}">${name}</a>` : name}</dt><dd>${text}</dd>`,
@@ -68,19 +73,23 @@ export function notTestedOf({ notTested, backends }: Certificate): string[] {
   return [...unused.map((name) => `${name} (all runs were ${describeWhere(used)})`), ...notTested.map(rewordForUsers)];
 }
 
+export function failureNameOf({ name, isKnown }: NonNullable<Certificate['failures']>[number]): string {
+  return isKnown ? `${name} (known)` : name;
+}
+
 function firstSentenceOf(headline: string): string {
   return splitHeadline(headline, Number.POSITIVE_INFINITY).headline;
 }
 
 function answersOf(certificate: Certificate): Answer[] {
-  const { excused, conformance, profile, backends = [], faults, properties = [] } = certificate;
+  const { excused, conformance, faults, properties = [] } = certificate;
   const [holding, partly] = [namesWith(certificate, 'holds'), namesWith(certificate, 'partly')];
   const warnings = excused ? caveatRows(excused).warnings.length : 0;
   const toReview = [excused && describeToReview(excused), warnings > 0 && count(warnings, 'warning')].filter(Boolean);
   const expected = excused && describeExpected(excused);
   const answers: Answer[] = [
     { name: 'Build', text: describeBuild(certificate), link: linkIntoFold('build') },
-    { name: 'Profile', text: profile && `${profile}, ${describeWhere(backends.map(({ backend }) => backend))}.` },
+    { name: 'Profile', text: describeProfile(certificate) },
     {
       name: 'Holds',
       text: ifAny(holding, `${grouped(holding.length)} of ${count(properties.length, 'property')}: ${fewOf(holding)}.`),
@@ -117,6 +126,13 @@ function describeBuild({ system, subject = system, build, versions }: Certificat
   const version = server ? `, version ${enumerated(server)}` : '';
   const assay = `Assay ${enumerated(versions.assay ?? [])}`.trim();
   return `${subject}${version}${hashes.length > 0 ? ` (${fewOf(hashes)}), tested by ${assay}` : `, built into ${assay}`}.`;
+}
+
+/** "thorough, in the simulator. Changed by `--varied-runs 0`." */
+function describeProfile({ profile, backends = [], command }: Certificate): string | undefined {
+  const where = backends.length > 0 ? `, ${describeWhere(backends.map(({ backend }) => backend))}` : '';
+  const flags = command.match(FLAGS_OF_SCOPE)?.map((flag) => `\`${flag}\``);
+  return profile && `${profile}${where}.${flags ? ` Changed by ${enumerated(flags)}.` : ''}`;
 }
 
 function describeGaps(certificate: Certificate): string {

@@ -26,7 +26,7 @@ import {
   textSection,
   UNPROMISED_HEADING,
 } from './describe-options.js';
-import { certificateBanner, notTestedOf, openingLines } from './opening.js';
+import { certificateBanner, failureNameOf, notTestedOf, openingLines } from './opening.js';
 import type { Certificate } from './schema.js';
 import { signerOf } from './seal.js';
 
@@ -51,9 +51,9 @@ export function renderCertificateText(certificate: Certificate): string {
     ...rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`),
     ...textSection(
       'Failures',
-      failures.flatMap(({ name, runs: times, headline, runId }) => [
-        `${name} in ${count(times, 'run')}, such as ${runId}`,
-        `  ${headline}`,
+      failures.flatMap((failure) => [
+        `${failureNameOf(failure)} in ${count(failure.runs, 'run')}, such as ${failure.runId}`,
+        `  ${failure.headline}`,
       ]),
     ),
     ...testedScopeLines(certificate),
@@ -123,8 +123,8 @@ ${mainWithContents(sections)}
 function failuresSection({ failures = [] }: Certificate): Section | undefined {
   if (failures.length === 0) return undefined;
   const rows = failures.map(
-    ({ name, headline, runId, runs, isKnown }) =>
-      html`<tr><th scope="row"><a href="${reportUrlOf(runId)}">${name}</a>${isKnown ? ' (known)' : ''}<div class="checkfacts">${headline}</div></th><td class="number" data-label="runs">${grouped(runs)}</td></tr>`,
+    (failure) =>
+      html`<tr><th scope="row"><a href="${reportUrlOf(failure.runId)}">${failureNameOf(failure)}</a><div class="checkfacts">${failure.headline}</div></th><td class="number" data-label="runs">${grouped(failure.runs)}</td></tr>`,
   );
   return plainSection(
     { id: 'failures', title: 'Failures' },

@@ -12,6 +12,7 @@ import { HUNT_FILE } from '../../../results/store/results.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { budgetFlagFor } from '../../../results/words/describe-budget.js';
+import { confirmedFaultsOf } from '../../../results/words/describe-faults-tested.js';
 import { describeChangedProgram } from '../../../results/words/describe-result.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import type { CampaignRules } from '../../loop/strategy.js';
@@ -32,7 +33,8 @@ export const HUNT_RULES: CampaignRules = {
     const played = search?.laterSchedules
       ? `executed ${count(countRuns(tally) + search.laterSchedules, 'schedule')}, `
       : '';
-    const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
+    const faults = confirmedFaultsOf(record).reduce((sum, { confirmed }) => sum + confirmed, 0);
+    const load = `${count(search?.operations ?? 0, 'operation')} and ${count(faults, 'confirmed fault')}`;
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
     // operations succeed, by design.

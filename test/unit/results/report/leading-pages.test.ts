@@ -10,6 +10,7 @@ import {
 } from '../../../../src/campaign/certificate/render-certificate.js';
 import type { Certificate } from '../../../../src/campaign/certificate/schema.js';
 import { checkFiles } from '../../../../src/campaign/certificate/verify-files.js';
+import { HUNT_RULES } from '../../../../src/campaign/strategies/hunt/hunt-rules.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import { renderSummary } from '../../../../src/results/report/summary-markdown.js';
 import type { BugUpdate } from '../../../../src/results/store/bugs.js';
@@ -78,6 +79,25 @@ describe('a certificate', () => {
     ]);
   });
 
+  it('says on its first screen that a failure is known, and escapes its words', () => {
+    const failures = [{ name: '<i>', runs: 1, runId: '"x', headline: '<img>.', isKnown: true }];
+    expect(renderCertificateText({ ...certificate, failures })).toContain('First failure: <i> (known).');
+    const page = renderCertificateHtml({ ...certificate, failures });
+    expect(headerOf(page)).toContain('<b>&lt;i&gt; (known)</b>');
+    expect(page).not.toMatch(/<img>|\/"x/);
+  });
+
+  it('names beside its profile the flags with which it may have tested less', () => {
+    const profileOf = (flags: string) =>
+      /^Profile: (.*)/m.exec(
+        renderCertificateText({ ...certificate, ...on('sim'), command: `assay certify raft ${flags}` }),
+      )?.[1];
+    expect(profileOf('--seed 1')).toBe('quick, in the simulator.');
+    expect(profileOf('--workload set --varied-runs 0 --seed 1')).toBe(
+      'quick, in the simulator. Changed by `--workload set` and `--varied-runs 0`.',
+    );
+  });
+
   it('does not verify with another profile, or with a failure that is told differently', async () => {
     const changesOf = async (fields: Partial<Certificate>) => {
       const remarks = new VerificationFindings();
@@ -132,5 +152,6 @@ describe("a campaign's page", () => {
     expect(renderCampaignHtml(traced)).toContain('<dt>leader changes</dt><dd>621</dd>');
     expect(describeTested(traced)).toContain('621 leader changes');
     expect(renderCampaignHtml(NIGHT)).toContain('<dt>faults confirmed</dt><dd>197 of 199</dd>');
+    expect(HUNT_RULES.conclude(NIGHT).evidence?.summary).toContain('197 confirmed faults');
   });
 });
