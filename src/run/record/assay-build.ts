@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { filesIn, hashOfFiles } from '../../backends/build/file-hashes.js';
+import { filesIn, fileTextOrEmpty, hashOfFiles } from '../../backends/build/file-hashes.js';
 import { packageFolder, runsFromSource } from '../../backends/package-files.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 
@@ -37,7 +37,9 @@ export function assayBuild(): AssayBuild {
 
 /** Records in `dist/` which sources it was built from. */
 export function writeBuildFile(folder: string): void {
-  writeFileSync(join(folder, BUILD_FILE), `${JSON.stringify(buildOfSources(folder))}\n`);
+  const [file, text] = [join(folder, BUILD_FILE), `${JSON.stringify(buildOfSources(folder))}\n`];
+  // A running Assay could read the file while it is empty.
+  if (fileTextOrEmpty(file) !== text) writeFileSync(file, text);
 }
 
 /** @param folder a checkout of Assay, or a copy of its files */
@@ -56,8 +58,8 @@ export function buildOfSources(folder: string): AssayBuild {
 }
 
 function archivedCommit(folder: string): string | undefined {
-  const text = tryOrUndefined(() => readFileSync(join(folder, ARCHIVED_COMMIT_FILE), 'utf8'));
-  return /^[\da-f]{40,}/.exec(text ?? '')?.[0];
+  const text = fileTextOrEmpty(join(folder, ARCHIVED_COMMIT_FILE));
+  return /^[\da-f]{40,}/.exec(text)?.[0];
 }
 
 /** Undefined without git, or if the folder is not the top of a repository. One that lies above it is not Assay's. */
