@@ -12,8 +12,11 @@ import { type SystemOnBackend, sharesWithSimulator } from './system-on-backend.j
 /** Operations a second in the long runs. They keep their length, and so their faults, at a quarter of the cost. */
 const RATE = 40;
 
-/** The same for a protocol that tolerates traitors: its nodes all send to each other, so an operation costs over twice as much. */
-const BYZANTINE_RATE = 20;
+/**
+ * Where traitors are tolerated, all nodes send to each other, and a run costs over twice as much. The main workload then
+ * keeps its faults at a lower rate. The others keep their rate for a shorter time, which saves more, because requests share batches.
+ */
+const BYZANTINE = { rate: 20, timeLimitMs: 30_000 } as const;
 
 /** Runs on servers that add little: the calibration has the highest rate, and another run has every kind of fault. */
 const REPEATING: readonly unknown[] = ['highest rate', 'classic sequences'];
@@ -31,7 +34,7 @@ export function trimPlannedRuns(
 ): { readonly steps: readonly RequiredRun[]; readonly leftOut: string[] } {
   if (!isTrimmed(place)) return { steps, leftOut: [] };
   const { options, catalogue, backend, traits, system, systemOptions, nodes } = place;
-  const rate = byzantinePromiseOf(system, systemOptions, nodes)?.traitors ? BYZANTINE_RATE : RATE;
+  const isByzantine = Boolean(byzantinePromiseOf(system, systemOptions, nodes)?.traitors);
   const main = steps[0]?.options.workload;
   const leftOut = new Set<string>();
   const trimmed = steps.flatMap((step): RequiredRun[] => {
@@ -46,9 +49,16 @@ export function trimPlannedRuns(
     }
     // The last run of a workload has all nemeses.
     if (workload !== main && step !== steps.findLast((each) => each.options.workload === workload)) return [];
-    return [withRateCap(rate, step, options)];
+    if (isByzantine && workload === main) return [withRateCap(BYZANTINE.rate, step, options)];
+    return [withRateCap(RATE, isByzantine ? shortened(step, place) : step, options)];
   });
   return { steps: trimmed, leftOut: [...leftOut] };
+}
+
+/** The step with less time, unless the system's timeouts need all of it. */
+function shortened(step: RequiredRun, { system, systemOptions }: SystemOnBackend): RequiredRun {
+  const options = { ...step.options, timeLimitMs: Math.min(step.options.timeLimitMs, BYZANTINE.timeLimitMs) };
+  return system.unfit?.(systemOptions, { ...options, place: 'simulated' }) ? step : { ...step, options };
 }
 
 /** The step with at most this rate, unless the user chose one. */

@@ -29,8 +29,10 @@ describe('the profile quick', () => {
     expect(rates).toEqual(new Set([40]));
   });
 
-  it('halves that rate for a system that tolerates traitors', async () => {
-    expect((await plan({ system: 'pbft', nodes: 4, systemOptions: {} })).rates).toEqual(new Set([20]));
+  it("halves the main workload's rate and the others' time for a system that tolerates traitors", async () => {
+    const { runsOf } = await plan({ system: 'pbft', nodes: 4, systemOptions: {} });
+    expect(runsOf('register')[0]?.options).toMatchObject({ rate: 20, timeLimitMs: 60_000 });
+    expect(runsOf('append')).toMatchObject([{ options: { rate: 40, timeLimitMs: 30_000 } }]);
   });
 
   it('keeps the rate that the user gave', async () => {
