@@ -15,6 +15,9 @@ import { SuccessUnderFaults } from './under-faults.js';
 
 export const EVIDENCE_CHECK = 'evidence';
 
+/** The fact of a result whose only warning is that the cluster served little. */
+export const HARDLY_SERVED = 'hardlyServed';
+
 /**
  * The nemesis name for a restart by the harness itself. If a node does not come back while other faults are in force,
  * the harness kills it and starts it again without them.
@@ -183,8 +186,9 @@ class EvidenceChecker implements Checker {
       ...(load ? [load.describe()] : []),
     ].join(', ');
     const found = reasons.length > 0 ? `Inconclusive: ${reasons.join('; ')}.` : `Evidence: ${enough}.`;
+    const hardlyServed = load || reasons.length > 0 ? [] : this.hardlyServed();
     const untested = [
-      ...(load?.warnings ?? (reasons.length > 0 ? [] : this.hardlyServed())),
+      ...(load?.warnings ?? hardlyServed),
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
@@ -204,7 +208,10 @@ class EvidenceChecker implements Checker {
       ...(reasons.length === 0 && untested.length > 0 && { caveat: 'warning' }),
       summary: [found, ...untested].join(' '),
       anomalies: [],
-      facts: this.facts(),
+      facts: {
+        ...this.facts(),
+        ...(hardlyServed.length > 0 && hardlyServed.length === untested.length && { [HARDLY_SERVED]: 1 }),
+      },
     };
   }
 

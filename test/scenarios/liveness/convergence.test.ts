@@ -118,6 +118,7 @@ describe('a run whose cluster hardly served', () => {
     expect(evidence).toMatchObject({
       caveat: 'warning',
       summary: expect.stringContaining('No operation succeeded between'),
+      facts: { hardlyServed: 1 },
     });
   });
 
