@@ -9,8 +9,10 @@ import { casesLackingFor } from '../../results/properties/cases.js';
 import { isRenderedFrom } from '../../results/report/rendered-from.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
+import { KNOWN_FAILURES_FILE, knownFailuresText } from '../../results/store/known-failures.js';
 import { readCampaign } from '../../results/store/open-campaign.js';
 import { REPORT_FILE } from '../../results/store/results.js';
+import { suggestedKnownEntries } from '../../results/verdict/known.js';
 import { CERTIFICATE_PAGES, comparePage } from './certificate-pages.js';
 import { certificateFactsOf } from './describe-campaign.js';
 import type { VerificationFindings } from './findings.js';
@@ -87,7 +89,7 @@ class ResultFiles {
     // files there.
     if (found[CAMPAIGN_FILES.json] === undefined) return;
     const known = new Set([...names, ...Object.values(CERTIFICATE_FILES)]);
-    this.added.push(...filesIn(folder).filter((name) => !known.has(name)));
+    this.added.push(...filesIn(folder).filter((name) => !known.has(name) && !isUneditedOffer(folder, name)));
   }
 
   /** @returns whether the run's evidence is as it was certified */
@@ -160,6 +162,18 @@ class ResultFiles {
         added.length > MAX_NAMES ? [...added.slice(0, MAX_NAMES), `${added.length - MAX_NAMES} more`] : added;
       uncovered.push(`The certificate does not cover what was added to its folders: ${enumerated(named)}.`);
     }
+  }
+}
+
+/** Whether the file is the list for `--known` that the campaign wrote itself. Its text follows from the campaign's record. */
+function isUneditedOffer(folder: string, name: string): boolean {
+  if (name !== KNOWN_FAILURES_FILE) return false;
+  try {
+    const offered = suggestedKnownEntries(readCampaign(join(folder, CAMPAIGN_FILES.json)));
+    return readFileSync(join(folder, name), 'utf8') === knownFailuresText(offered);
+  } catch {
+    // `compareWithRecord` reports a record that cannot be read.
+    return false;
   }
 }
 

@@ -15,6 +15,8 @@ import { renderCampaignHtml } from '../../../../src/results/report/campaign-html
 import { renderSummary } from '../../../../src/results/report/summary-markdown.js';
 import type { BugUpdate } from '../../../../src/results/store/bugs.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
+import { KNOWN_FAILURES_FILE, knownFailuresText } from '../../../../src/results/store/known-failures.js';
+import { suggestedKnownEntries } from '../../../../src/results/verdict/known.js';
 import { describeTested } from '../../../../src/results/words/describe-tested.js';
 import { bug, schedule, stateWith } from '../../campaign/bugs/sample-bugs.js';
 import { writeSampleCertificate } from './sample-certificate.js';
@@ -111,6 +113,18 @@ describe('a certificate', () => {
       expect(await changesOf({ failures: certificate.failures?.map((each) => ({ ...each, ...lie })) })).toEqual([
         'failures',
       ]);
+  });
+
+  it("counts the campaign's own list of known failures as added only once it was edited", async () => {
+    const isAdded = async (text: string) => {
+      folder.write(KNOWN_FAILURES_FILE, text);
+      const remarks = new VerificationFindings();
+      await checkFiles(certificate, folder.path, remarks);
+      return remarks.uncovered.join().includes(KNOWN_FAILURES_FILE);
+    };
+    const offered = suggestedKnownEntries(campaign);
+    expect(await isAdded(knownFailuresText([...offered, { rule: 'a', checker: 'b', reason: 'c' }]))).toBe(true);
+    expect(await isAdded(knownFailuresText(offered))).toBe(false);
   });
 });
 
