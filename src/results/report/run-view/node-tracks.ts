@@ -1,5 +1,6 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
-import type { RunEvent } from '../../../core/history/events.js';
+import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
+import { reportsLeading } from '../../../core/history/leaders.js';
 import { nodeChangeOf } from '../../../core/history/protocols.js';
 import { pluralOf } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
@@ -50,8 +51,8 @@ export class NodeTracks {
   observe(event: RunEvent): void {
     if (event.kind === 'status') {
       const track = this.track(event.node);
-      const { up, role, term, commitIndex } = event.status;
-      const state: NodeState = up ? (role ?? 'unknown') : 'down';
+      const { up, term, commitIndex } = event.status;
+      const state: NodeState = up ? roleOf(event.node, event.status) : 'down';
       this.change(track, track.polled, { timeUs: event.timeUs, state, ...(term !== undefined && { term }) });
       if (commitIndex !== undefined) track.polledCommit.add(event.timeUs, commitIndex);
     } else if (event.kind === 'crash' && event.cause !== 'panic') this.stop(event.node, event.timeUs);
@@ -163,4 +164,10 @@ function spansOf(track: Track, endUs: number): NodeSpan[] {
     else spans.push({ state, ...(term !== undefined && { term }), fromUs: change.timeUs, toUs });
   }
   return spans;
+}
+
+/** A status without a role still shows it, if it names a leader. */
+function roleOf(node: NodeId, status: NodeStatus): NodeState {
+  if (reportsLeading(node, status)) return 'leader';
+  return status.role ?? (status.leader ? 'follower' : 'unknown');
 }

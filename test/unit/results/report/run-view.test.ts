@@ -108,6 +108,18 @@ describe('the view of a run', () => {
     expect(view.nodes[0]?.commit.index.at(-1)).toBeGreaterThan(100);
   });
 
+  it('takes roles from the leader that each node names, if its status has no role', async () => {
+    const { folder } = sample('no-roles', { verdict: 'valid', seconds: 2 });
+    rmSync(join(folder, 'trace.ndjson'));
+    const named: Record<string, string> = { n1: 'n1', n2: 'n1' };
+    const events = eventsOf(folder).map((event) =>
+      event.kind === 'status' ? { ...event, status: { up: true, leader: named[event.node] ?? '' } } : event,
+    );
+    writeFileSync(join(folder, 'history.ndjson'), events.map((event) => `${JSON.stringify(event)}\n`).join(''));
+    const { nodes } = await buildRunView(folder);
+    expect(nodes.slice(0, 3).map(({ spans }) => spans.at(-1)?.state)).toEqual(['leader', 'follower', 'unknown']);
+  });
+
   it("takes no roles from the steps of a user's specification, even if they look like Raft's", async () => {
     const { folder, record } = sample('own-steps', { verdict: 'valid', seconds: 2 });
     writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, ownSpecification: 'mine' }));
