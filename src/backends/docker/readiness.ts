@@ -27,9 +27,7 @@ function describeAnswer({ up, role, leader, term }: NodeStatus): string {
   if (!up) return 'no answer';
   const facts = [
     role ?? 'no role',
-    ...(role === 'leader' && leader === undefined
-      ? []
-      : [leader === undefined ? 'names no leader' : `names ${leader}`]),
+    ...(role === 'leader' && !leader ? [] : [leader ? `names ${leader}` : 'names no leader']),
     ...(term === undefined ? [] : [`term ${term}`]),
   ];
   return facts.join(', ');

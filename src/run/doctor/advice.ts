@@ -6,7 +6,7 @@ export const CLIENT_FUNCTION_ADVICE = {
   missingKey: 'Return `outcomes.ok(null)` for a missing key.',
   mismatch: 'Return `outcomes.casMismatch()`',
   unknown: 'Return `outcomes.unknown(…)` for this error.',
-  refusal: "return 'elsewhere' or list it in `surelyNot`. Clients then try the next node.",
+  refusal: "return 'elsewhere', or with `connectedClient`, list it in `surelyNot`. Clients then try the next node.",
   home: '`context.home`',
 } as const;
 

@@ -32,6 +32,7 @@ import { MessagesStep } from './messages-step.js';
 import { CLOSE_ADVICE, tryCas, tryClose, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
 import { ScratchFolder } from './scratch.js';
+import { startAdvice } from './start-advice.js';
 import { failed, ok, type StepReport, type StepResult, skipped, warning } from './step.js';
 import { tryQuorum, tryTwin } from './traitor-steps.js';
 
@@ -266,10 +267,7 @@ async function tryStart({ cluster, plan }: ExaminedCluster): Promise<StepResult>
     if (areUp && !reportsLeader(plan)) return ok(started);
     if (leader !== undefined && nodes.includes(leader)) return ok(`${started}, and ${leader} leads`);
     if (clock.nowUs() < untilUs) continue;
-    const wayOut = areUp
-      ? "Let `status` return `role: 'leader'`, or a node's id as `leader`. If no node leads, add `leaderless: true`."
-      : 'Check `status`. If the server needs more time, raise --start-timeout.';
-    return failed(`the cluster is not ready (${describeAnswers(statuses)})`, wayOut);
+    return failed(`the cluster is not ready (${describeAnswers(statuses)})`, startAdvice(statuses));
   }
 }
 

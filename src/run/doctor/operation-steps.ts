@@ -49,7 +49,7 @@ export async function tryRead(patient: ExaminedCluster): Promise<StepResult> {
     );
   const { system, systemOptions } = patient.plan;
   if (promiseOf(system, systemOptions) !== 'linearizable') return ok('a written value can be read after a while');
-  const wayOut = "Ask the server for consistent reads. If reads may be stale by design, add `promises: 'eventual'`.";
+  const wayOut = "Ask the server for consistent reads. If reads may be stale by design, add `consistency: 'eventual'`.";
   return warning(`${describeAttempt(first)}, although its write had been acknowledged`, wayOut);
 }
 

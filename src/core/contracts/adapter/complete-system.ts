@@ -12,7 +12,14 @@ import { completeClient } from './client-program.js';
 import { checkCompanions, warnIfCompanionsIgnored } from './companions.js';
 import { completeNode } from './complete-node.js';
 import type { DeclaredWeaknesses } from './definition.js';
-import { CONSISTENCIES, DERIVED_FIELDS, FIELD_GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
+import {
+  CONSISTENCIES,
+  DERIVED_FIELDS,
+  FIELD_GROUPS,
+  NODE_FIELDS,
+  OWN_OF_NODE_FIELDS,
+  SYSTEM_FIELDS,
+} from './fields.js';
 import { flattenGroups, resemblesConsistency } from './groups.js';
 import { warnIfMaintenanceIgnored } from './maintenance.js';
 
@@ -105,6 +112,9 @@ export function misplacedFields(system: System): string[] {
   const misplaced = unreadFields(system).flatMap((name) => {
     if (Object.hasOwn(NODE_FIELDS[system.node.kind], name))
       return `Assay ignores \`${name}\` outside \`node\`. Write \`node: { ...system.node, ${name} }\`.`;
+    const ofNode = /^node\.(.+)/.exec(name)?.[1];
+    if (ofNode && Object.hasOwn(OWN_OF_NODE_FIELDS, ofNode) && Object.hasOwn(NODE_FIELDS[system.node.kind], 'perNode'))
+      return `Assay ignores \`${name}\`. Set it for each node, as in \`perNode: { n1: { ${ofNode} } }\`.`;
     if (name !== 'consistency' || !resemblesConsistency(Reflect.get(system, name))) return [];
     return `Assay ignores \`consistency\`. Set it only once, in the call to \`defineSystem\`, to one of ${CONSISTENCIES.join(', ')}.`;
   });

@@ -25,6 +25,10 @@ describe('a cluster that starts', () => {
     ).toBeUndefined();
   });
 
+  it('is described as naming no leader if `leader` is empty', () => {
+    expect(describeAnswers(statuses({ leader: '' }))).toBe('n1: no role, names no leader');
+  });
+
   it('is described by what each node answered', () => {
     const answers = new Map([
       ...statuses({ role: 'leader', term: 2 }, { role: 'follower', leader: 'n3', term: 2 }, {}),

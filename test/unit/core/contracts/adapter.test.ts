@@ -134,6 +134,11 @@ describe('an adapter that spreads a system', () => {
   });
 });
 
+it('a field of `perNode` that stands directly in `node` gets a warning that says where it belongs', () => {
+  const system = defineSystem({ ...shortest, node: { ...shortest.node, restart: 'always', colour: 'red' } } as never);
+  expect(misplacedFields(system)).toEqual([expect.stringContaining('`perNode: { n1: { restart } }`')]);
+});
+
 describe('the groups of an adapter', () => {
   it('give the same system as its flat form', () => {
     const catchUpMs = () => 1000;
