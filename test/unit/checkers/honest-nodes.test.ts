@@ -216,10 +216,10 @@ describe('at rest', () => {
   });
 
   it.each([
-    [{ n4: 2 }, 'n1 stayed the leader (n4 waited for a later term'],
-    [{ n4: 1 }, 'n4 did not follow the leader n1'],
-    [{ n3: 2, n4: 2 }, 'n3 and n4 did not follow the leader n1'],
-  ])('only up to f nodes may wait alone, and only for a later term: %j', async (waiting, said) => {
+    [{ n4: 2 }, 'n1 stayed the leader (n4 waited for a later term', 'not-judged'],
+    [{ n4: 1 }, 'n4 did not follow the leader n1', 'warning'],
+    [{ n3: 2, n4: 2 }, 'n3 and n4 did not follow the leader n1', 'warning'],
+  ])('only up to f nodes may wait alone, and only for a later term: %j', async (waiting, said, caveat) => {
     const follower = { up: true, role: 'follower', leader: 'n1', term: 1 } as const;
     const changed: Record<string, NodeStatus> = { n1: { ...follower, role: 'leader' }, n2: follower, n3: follower };
     for (const [node, term] of Object.entries(waiting)) changed[node] = { up: true, role: 'candidate', term };
@@ -230,7 +230,10 @@ describe('at rest', () => {
     const later: LivenessEvent[] = [{ kind: 'rest', timeUs: 4e6 }, ...polls, { kind: 'rested', timeUs: 30e6 }];
     const joined = ['n2', 'n3', 'n4'].map((node) => says(1, node, follower));
     const history = [phase(0, 'load'), says(0, 'n1', { role: 'leader', term: 1 }), ...joined];
-    expect((await judged(history, { later }))['at-rest']?.summary).toContain(said);
+    expect((await judged(history, { later }))['at-rest']).toMatchObject({
+      caveat,
+      summary: expect.stringContaining(said),
+    });
   });
 });
 

@@ -153,7 +153,7 @@ function atRest(phase: LastPhaseChecker, tookUs: Micros): CheckResult {
   return {
     ...base,
     verdict: 'valid',
-    ...(spared && { caveat: 'not-judged', isPartial: true }),
+    ...((spared !== '' || settled.hasWaitingNodes) && { caveat: 'not-judged', isPartial: true }),
     summary: `Without load, ${settled.held}.${lone}`,
   };
 }

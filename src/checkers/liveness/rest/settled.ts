@@ -130,6 +130,11 @@ export class SettledGoal implements ConvergenceGoal {
     return `${all}, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}${waiting}`;
   }
 
+  /** Whether the goal was met without some nodes, which wait for a later term. */
+  get hasWaitingNodes(): boolean {
+    return this.lead !== undefined && this.waitingAhead(this.lead.node).length > 0;
+  }
+
   private missing(): UnmetGoal | undefined {
     const { nodes, leader: rule, words } = this.options;
     const silent = nodes.filter((node) => !this.answers.has(node));
