@@ -248,7 +248,8 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   }
   if (verdict === 'invalid' && !verbose && !isResult) {
     const violations = violationsOf(record, results);
-    const told = violations.flatMap(({ heading, notes }) => [heading, ...notes]);
+    // The screen has notes only for the first violation.
+    const told = [...violations.map(({ heading }) => heading), ...(violations[0]?.notes ?? [])];
     print(
       invalidScreen(record, {
         opening: texts([changed, ...headlineLines(label, result)]),

@@ -361,3 +361,17 @@ it('the terminal names each failure that the offered file would accept', () => {
   expect(suggestedKnownEntries(record).map(({ rule }) => rule)).toEqual(['VoteOnce', 'lost-write']);
   expect(screenOf(record, false, folder)).toContain('The runs also had lost-write (linearizability).');
 });
+
+it('the terminal also names a failure that came only with the second violation', () => {
+  const folder = mkdtempSync(join(root, 'hunt-'));
+  writeFileSync(join(folder, KNOWN_FAILURES_FILE), '');
+  const lost = { rule: 'lost-write', checker: 'linearizability' };
+  const stuck = { rule: 'stuck', checker: 'availability', headline: '', runs: 1, firstRun: 9, afterMs: 0 };
+  const seen = { ...lost, headline: '', runs: 1, times: 1, triggers: [], beside: [], behind: ['stuck'], atOnce: [] };
+  const failures = [
+    { ...stuck, rule: 'outage', runs: 2 },
+    { ...stuck, alsoFound: [lost] },
+  ];
+  const record = { ...sampleHunt(stored), failures, sightings: [seen] };
+  expect(screenOf(record, false, folder)).toContain('The runs also had lost-write (linearizability).');
+});
