@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { folderWith } from '../support/plugin-folder.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
@@ -27,6 +29,17 @@ describe('assay docs', () => {
     [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
   ])('prints %j', async (topics, text) => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });
+  });
+
+  it("runs the user's plugins only for a name that the manual lacks", async () => {
+    const mark = join(temporaryFolder(), 'loaded');
+    const folder = folderWith({
+      'nemeses/mine.mjs': `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(mark)}, '');`,
+    });
+    await quickAssay(folder, ['docs', 'linearizability', 'crashes']);
+    expect(existsSync(mark)).toBe(false);
+    await quickAssay(folder, ['docs', 'mine']);
+    expect(existsSync(mark)).toBe(true);
   });
 
   it('suggests a topic for a misspelt one', async () => {

@@ -22,9 +22,9 @@ export function addDocsCommand(program: Command, session: Session): void {
     // Several words may be one topic, such as "known failures".
     const whole = names.join(' ') || CONTENTS_TOPIC;
     // Loading the plugins takes time, and runs the user's code.
-    if (lookUp(written, derived, whole).length === 0)
-      derived.push(...pluginTopics(await loadCatalogue(session.folder)));
-    const asked = lookUp(written, derived, whole).length > 0 ? [whole] : names;
+    const isKnown = (name: string): boolean => lookUp(written, derived, name).length > 0;
+    if (!isKnown(whole) && !names.every(isKnown)) derived.push(...pluginTopics(await loadCatalogue(session.folder)));
+    const asked = isKnown(whole) ? [whole] : names;
     const found = asked.flatMap((name) => requireTopics(written, derived, name));
     session.print(render([...new Set(found)]));
   });
