@@ -25,7 +25,7 @@ describe('assay new node', async () => {
           const shorter = sized(['--time-limit', '2', '--rate', '75'], []);
           const { exitCode, stdout, stderr } = await quickAssay(own, [...words, ...shorter, '--seed', '1']);
           expect(exitCode, stdout + stderr).toBe(Number(groups?.code));
-          expect(stdout).toMatch(exitCode === 0 ? /✓ linearizability/ : /✗ linearizability.*✓ protocol/s);
+          expect(stdout).toMatch(exitCode === 0 ? /✓ Linearizability/ : /✗ Linearizability.*✓ Well-formed messages/s);
           codes.push(exitCode);
         }
         expect(codes).toEqual([0, 1]);

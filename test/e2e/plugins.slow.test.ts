@@ -11,7 +11,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
 
   nightly(it)('on a thread too, and it replays to the byte', async () => {
     const folder = faultyRaft(REJECTS);
-    const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3'];
+    const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3', '--verbose'];
     const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/20', '--jobs', '2']);
     expect(stdout).toMatch(/n2 panicked at .*: boom/);
     expect(stdout).toContain("Your plugins: system redis (in place of Assay's own)");
