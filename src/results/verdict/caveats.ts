@@ -18,7 +18,7 @@ const MOST = { messages: 20, characters: 200 } as const;
 
 const SERVED_LITTLE = 'the cluster served little';
 
-/** Random faults leave a correct cluster no chance to serve in about one run of a thousand. */
+/** Random faults leave a correct cluster no chance to serve in a few runs of a thousand. */
 const MOST_UNLUCKY_SHARE = 0.05;
 
 /** The marked findings of one run, by reason and message. */
