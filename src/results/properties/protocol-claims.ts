@@ -15,7 +15,7 @@ import { type Check, type Claim, type Claims, claim, factOf, type JudgedRun } fr
 
 export const NEEDS_STEPS = "needs the nodes' steps (assay docs traces)";
 
-const IF_RAFT = 'if the nodes run Raft, record their steps (assay docs traces)';
+const IF_RAFT = 'if the nodes run Raft, let Assay read their messages (assay docs peer-messages)';
 const NEEDS_COMMIT = 'no entry was committed';
 const NEEDS_CHANGE = 'the leader never changed; try --nemesis kill:target=leader';
 
