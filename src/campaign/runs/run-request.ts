@@ -88,3 +88,8 @@ export interface RunRequest {
   /** Whether the run measures the cluster. With `situations`, its first episodes then give a calibration. Default: false. */
   readonly measures?: boolean | undefined;
 }
+
+/** Whether a search drew the run's faults. The runs that a profile requires have no number. */
+export function wasDrawn({ number }: Pick<RunRequest, 'number'>): boolean {
+  return number !== undefined;
+}

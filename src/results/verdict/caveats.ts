@@ -46,13 +46,14 @@ function normalised(message: string, nodes: readonly string[]): string {
     .slice(0, MOST.characters);
 }
 
-export function caveatsOfRun(checks: readonly Check[], run: Example): Caveats {
+/** @param isDrawn whether the run's faults were drawn by lot. Only such a run can have served little by bad luck. */
+export function caveatsOfRun(checks: readonly Check[], run: Example, isDrawn = false): Caveats {
   const ofChecks = checks.flatMap((check): CaveatCount[] => {
     const reason = checkLabelOf(check);
     if (reason !== 'warning' && reason !== 'not-judged') return [];
     // A run is not worth keeping for what it did not judge.
     const example = { ...run, summary: check.summary, ...(reason === 'not-judged' && { runId: undefined }) };
-    const message = reason === 'warning' && check.facts?.[HARDLY_SERVED] ? { message: SERVED_LITTLE } : {};
+    const message = isDrawn && reason === 'warning' && check.facts?.[HARDLY_SERVED] ? { message: SERVED_LITTLE } : {};
     return [{ reason, checker: check.checker, ...message, times: 1, runs: 1, example }];
   });
   return {
@@ -94,7 +95,7 @@ export function sumOfCaveats(parts: readonly Caveats[]): Caveats {
 }
 
 /**
- * The counts as they are shown. A few runs in which the cluster served little have tested less than the others, like the
+ * The counts as they are shown. A few drawn runs in which the cluster served little have tested less than the others, like the
  * few that are inconclusive. Only more of them are a warning about the system or its load.
  */
 export function weighedCounts({ counts, checked }: Caveats): CaveatCount[] {
@@ -107,8 +108,8 @@ export function weighedCounts({ counts, checked }: Caveats): CaveatCount[] {
 }
 
 /** Whether the checks have a marked finding or a warning of which the campaign still needs a stored run. */
-export function lacksExample(counts: readonly CaveatCount[], checks: readonly Check[]): boolean {
-  return caveatsOfRun(checks, { title: '' }).counts.some((row) => {
+export function lacksExample(counts: readonly CaveatCount[], checks: readonly Check[], isDrawn = false): boolean {
+  return caveatsOfRun(checks, { title: '' }, isDrawn).counts.some((row) => {
     if (row.reason === 'not-judged') return false;
     const sum = counts.find((each) => keyOf(each) === keyOf(row));
     return sum ? sum.example.runId === undefined : hasRoom(counts, row);

@@ -115,12 +115,15 @@ describe('a hunt', () => {
   });
 
   it.each([
-    [20, { hardlyServed: 1 }, 'unjudged'],
-    [19, { hardlyServed: 1 }, 'warnings'],
-    [20, {}, 'warnings'],
-  ] as const)('lists a warning in one of %i runs, with the facts %j, among the %s', (runs, facts, shown) => {
+    [20, 'drawn', { hardlyServed: 1 }, 'unjudged'],
+    [20, 'required', { hardlyServed: 1 }, 'warnings'],
+    [19, 'drawn', { hardlyServed: 1 }, 'warnings'],
+    [20, 'drawn', {}, 'warnings'],
+  ] as const)('lists a warning in one of %i %s runs, with the facts %j, among the %s', (runs, kind, facts, shown) => {
     const all = [{ ...QUIET, caveat: 'warning', facts } as const, ...Array<CheckResult>(runs - 1).fill(QUIET)];
-    const rows = caveatRows(sumOfCaveats(all.map((check) => caveatsOfRun([check], { title: 'a run' }))));
+    const rows = caveatRows(
+      sumOfCaveats(all.map((check) => caveatsOfRun([check], { title: 'a run' }, kind === 'drawn'))),
+    );
     expect(rows).toMatchObject({ unjudged: [], warnings: [], [shown]: [{ checker: 'own', runs: 1 }] });
   });
 
