@@ -6,6 +6,7 @@ import { offeredOptions } from '../../../run/plan/offers.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { roundClientsToNodes } from '../../drawing/even-clients.js';
 import type { RequiredRun } from '../../planner/requirement.js';
+import { drawSeedOf } from '../draw-seed.js';
 import type { PlannedRun } from './run-matrix.js';
 import type { SystemOnBackend } from './system-on-backend.js';
 
@@ -45,7 +46,7 @@ export function stepFor(place: SystemOnBackend, run: PlannedRun): RequiredRun {
 
 /** A run's seed depends only on its title and the campaign's seed, so that adding a workload or nemesis changes no other run. */
 export function seedOf(title: string, campaign: { readonly seed: number }): number {
-  return hash32(title, campaign.seed % 0x1_0000_0000);
+  return hash32(title, drawSeedOf(campaign) % 0x1_0000_0000);
 }
 
 function labelOf({ nemeses }: PlannedRun, { traits }: SystemOnBackend): string {

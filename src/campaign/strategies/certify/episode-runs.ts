@@ -12,6 +12,7 @@ import { MISSING_EVIDENCE, runsForMissingEvidence } from '../../planner/sources/
 import type { RunRequest } from '../../runs/run-request.js';
 import { isInterrupted, isRepeatedByResume } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
+import { drawSeedOf } from '../draw-seed.js';
 import { seedOf } from './campaign-step.js';
 import { asChosen } from './drawn-runs.js';
 import type { Gap } from './gap.js';
@@ -48,7 +49,7 @@ export class EpisodeRuns {
     const { record, turns } = this;
     const drawn = ++turns.drawn;
     const title = `run ${drawn} of episodes (${this.needs.backend})`;
-    const gap = this.gap(title, { number: ++turns.all, seed: hash32(`run ${drawn}`, record.seed) });
+    const gap = this.gap(title, { number: ++turns.all, seed: hash32(`run ${drawn}`, drawSeedOf(record)) });
     const share = (drawn - 1) % overlapForEpisodes(record.shard?.of ?? 1).shares;
     const listed = this.hasBegun(title) ? (turn: WorkUnit) => ({ ...turn, propose: () => undefined }) : gap.track;
     return { ...gap, track: (turn) => ({ ...listed(turn), share }) };

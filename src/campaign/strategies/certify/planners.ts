@@ -8,6 +8,7 @@ import { Planner } from '../../planner/planner.js';
 import { REAL_TIME_OVERLAP } from '../../planner/run-overlap.js';
 import type { HuntContext } from '../../planner/source.js';
 import { certifiedScenarios } from '../../planner/sources/certified-scenarios.js';
+import { drawSeedOf } from '../draw-seed.js';
 import { drawerFor } from './drawn-runs.js';
 import type { Gap } from './gap.js';
 import type { PlannedCampaign } from './plan-campaign.js';
@@ -76,7 +77,7 @@ export class Planners {
   /** The search starts afresh in each command, because only the evidence is stored. */
   private searchWith(drawer: RunDrawer, calibration?: HuntContext['options']['calibration'], shards = 1): HuntContext {
     const { givenOptions, catalogue } = drawer.target;
-    const options = { ...givenOptions, seed: this.record.seed, calibration };
+    const options = { ...givenOptions, seed: drawSeedOf(this.record), calibration };
     const state = { lastRun: 0, reached: [], leads: [] };
     return { options, environment: { ...this.environment, catalogue }, drawer, state, shards };
   }

@@ -11,6 +11,7 @@ import { serverLimitsOf } from '../../calibration/server-limits.js';
 import { steadyFaults } from '../../drawing/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
 import type { RequiredRun } from '../../planner/requirement.js';
+import { drawSeedOf } from '../draw-seed.js';
 import { stepFor } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedRun } from './run-matrix.js';
@@ -29,7 +30,7 @@ export function serverSteps(place: SystemOnBackend): RequiredRun[] {
 export function simulatedSteps(place: SystemOnBackend): RequiredRun[] {
   const [workload] = place.workloads;
   if (!workload || !place.traits.virtualTime || !sharesWithSimulator(place)) return [];
-  const faults = faultPairNemeses(place, new Random(place.options.seed).fork('meetings'));
+  const faults = faultPairNemeses(place, new Random(drawSeedOf(place.options)).fork('meetings'));
   const run = { workload: workload.name, label: FAULT_PAIRS_LABEL, ...faults };
   return faults.nemeses.length > 0 ? [simulatedStep(place, run)] : [];
 }

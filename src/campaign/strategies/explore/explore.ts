@@ -28,6 +28,7 @@ import type { InjectionPoint } from '../../runs/observers/moment.js';
 import { RunPool } from '../../runs/pool/run-pool.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { withBudget } from '../../runs/time-budget.js';
+import { drawSeedOf } from '../draw-seed.js';
 import { type BaseRuns, baseRunsOf } from './base-runs.js';
 import { addRandomFaults, DEFAULT_MAX_FAULTS } from './dive.js';
 import { explorationFileOf } from './exploration-file.js';
@@ -55,7 +56,8 @@ const BEGINNING: ExplorationState['position'] = {
 export async function explore(options: ExploreOptions, given: SearchEnvironment): Promise<StoredCampaign> {
   const environment = withBudget(given);
   const { catalogue, store, earlier } = environment;
-  const { seed, faults } = options;
+  const { faults } = options;
+  const seed = drawSeedOf(options);
   requireJobs(environment);
   const system = findSystem(options, catalogue);
   if (hasTestCommands(options, catalogue)) throw needsClientsError('explore', system.name);

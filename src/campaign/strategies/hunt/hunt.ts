@@ -27,6 +27,7 @@ import { Suite } from '../../planner/suite.js';
 import type { StoredCampaign } from '../../runs/environment.js';
 import { withoutTraceCheckers } from '../../runs/perform-request.js';
 import { withBudget } from '../../runs/time-budget.js';
+import { drawSeedOf } from '../draw-seed.js';
 import { huntStrategy } from './hunt-strategy.js';
 import { requireNemeses } from './require-nemeses.js';
 
@@ -61,7 +62,8 @@ export async function hunt(
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   const unplayable = await unplayableScenarios(drawer);
-  if (hasClients) await drawer.firstPossible(options.seed);
+  const seed = drawSeedOf(options);
+  if (hasClients) await drawer.firstPossible(seed);
   const { backend } = drawer.target;
   const flags: Flag[] = [['backend', backend]];
   if (options.workload)
@@ -95,7 +97,7 @@ export async function hunt(
     ...new Set([...(frame.leftOut ?? []), ...unwanted, ...unplayable, ...(await excludedFaultsOf(drawer.target))]),
   ];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
-  const begun = { options, environment, drawer, state, shards };
+  const begun = { options: { ...options, seed }, environment, drawer, state, shards };
   const cluster = await clusterOf(begun);
   if (!environment.earlier) state.night = beginNight({ ...frame, hunt: state }, environment);
   // A changed program plays the suite again.

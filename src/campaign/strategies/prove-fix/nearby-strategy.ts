@@ -26,6 +26,7 @@ import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
 import { requestOfTry, tryLimitsFor } from '../../runs/try-request.js';
 import { MAX_CONCURRENT_TRIES } from '../../shrink/side-by-side.js';
+import { drawSeedOf } from '../draw-seed.js';
 import { PROOF_RULES } from './conclude-proof.js';
 import {
   conclusionOf,
@@ -193,7 +194,7 @@ export class NearbyStrategy implements Strategy {
         ? jobs
         : 1;
     return {
-      from: 1 + (hash32('prove-fix', this.record.seed) % 1000) * TIMINGS_OF_SEED,
+      from: 1 + (hash32('prove-fix', drawSeedOf(this.record)) % 1000) * TIMINGS_OF_SEED,
       width: pluginFilesOf(options, catalogue) ? most : 1,
     };
   }

@@ -24,6 +24,7 @@ import type { CampaignEnvironment, StoredCampaign } from '../../runs/environment
 import type { RunRequest } from '../../runs/run-request.js';
 import type { RunSummary } from '../../runs/run-summary.js';
 import { withBudget } from '../../runs/time-budget.js';
+import { drawSeedOf } from '../draw-seed.js';
 import {
   hasRunsLeft,
   MAX_REPLACED_RUNS,
@@ -162,7 +163,7 @@ class RepeatStrategy implements Strategy {
     private readonly catalogue: CampaignEnvironment['catalogue'],
   ) {
     this.population = plan.failure.population
-      .map((run, index) => ({ run, rank: hash32(`${index} ${run.seed}`, plan.seed) }))
+      .map((run, index) => ({ run, rank: hash32(`${index} ${run.seed}`, drawSeedOf(plan)) }))
       .sort((left, right) => left.rank - right.rank)
       .map(({ run }) => run);
   }
@@ -214,7 +215,7 @@ class RepeatStrategy implements Strategy {
 
   private drawn(number: number): SeenRun {
     const seen = this.population[number % this.population.length] as SeenRun;
-    return { ...changed(seen, this.plan, this.catalogue), seed: hash32(`prove-fix #${number}`, this.plan.seed) };
+    return { ...changed(seen, this.plan, this.catalogue), seed: hash32(`prove-fix #${number}`, drawSeedOf(this.plan)) };
   }
 
   private isReplaced(number: number): boolean {
