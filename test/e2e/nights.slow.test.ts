@@ -32,9 +32,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
 
     project.write(`bugs/${name}/reason.txt`, 'Syncs were too slow.');
     project.commit('UNSYNCED', 'CARELESS');
-    // Without the list, so few runs seldom fail a write. With this seed, the failed write is lost and not only read late.
+    // Without the list, so few runs seldom fail a write.
     const failingWrites = `${LIMITS} --nemesis disk:kind=write-error,power,kill`;
-    expect(await night(project, 9, 3, failingWrites)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
+    expect(await night(project, 6, 3, failingWrites)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
     expect(project.news().map(({ schedules }) => schedules[0]?.shows)).toMatchObject([
       { rule: 'lost-write', needs: ['disk-error'] },
       { rule: 'lost-write', needs: ['power'] },

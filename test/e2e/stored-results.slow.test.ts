@@ -10,6 +10,7 @@ import { STORY, stored } from './stored-results.setup.js';
 const HUNT = '20261226T144503-hunt-raft-1';
 const SMALLEST = '20261226T144508-raft-sim-register-2133457324';
 const PROOF = '20261226T144618-prove-fix-raft-3';
+const UNSHIFTED = { ASSAY_TEST_SEED_SHIFT: '' };
 const PROVE = 'prove-fix --results hunt-failed --jobs 1'.split(' ');
 
 /** Finds the file with this name in the newest results folder that has one. */
@@ -106,7 +107,8 @@ describe('what 0b95538 stored', () => {
   async function resumed(command: string, results: string, file: string) {
     const folder = await stored();
     const line = `${command} raft --resume latest --runs 2 --jobs 1 --results ${results}`;
-    const { exitCode } = await quickAssay(folder, line.split(' '));
+    // An exploration continues only with the very runs that it has stored.
+    const { exitCode } = await quickAssay(folder, line.split(' '), command === 'explore' ? UNSHIFTED : {});
     return { exitCode, runs: sum(newest(join(folder, results), file).runs) };
   }
 

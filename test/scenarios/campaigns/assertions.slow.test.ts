@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { SearchEnvironment } from '../../../src/campaign/loop/search.js';
 import { TrueAssertionsObserver } from '../../../src/campaign/runs/observers/true-assertions.js';
 import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
@@ -11,7 +11,6 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { withAsserting } from '../../support/asserting-system.js';
 import { imaginaryPool, performHunted, withImaginaryServers } from '../../support/campaign-runs.js';
-import { temporaryFolder } from '../../support/program.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 const RAFT = { system: 'raft', systemOptions: {}, seed: 1 };
@@ -62,7 +61,6 @@ describe('a hunt by episodes', () => {
   });
 
   it('plays that episode again and again in later runs', async () => {
-    vi.stubEnv('TMPDIR', temporaryFolder());
     const runs: RunOptions[] = [];
     const more = (_: number, { number, options }: RunRequest) => {
       runs.push(options);
@@ -77,7 +75,7 @@ describe('a hunt by episodes', () => {
       backend: 'sim',
       workload: { name: 'register', options: {} },
     };
-    await hunt({ ...givenOptions, nodes: 3, seed: 1 }, await smallEnvironment(given)).finally(() => vi.unstubAllEnvs());
+    await hunt({ ...givenOptions, nodes: 3, seed: 1 }, await smallEnvironment(given));
     const episode = (run: RunOptions | undefined, number: number) =>
       JSON.stringify(
         run?.nemeses.filter((each) => episodeOf(each) === number),

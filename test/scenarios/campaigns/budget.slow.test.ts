@@ -81,15 +81,18 @@ describe('with slow guests', () => {
   );
 
   it('a hunt that learns how costly they are makes its next run as short and as light as it may', async () => {
+    const made: RunOptions[] = [];
     const pool = imaginaryPool(
       1,
       () => 'valid',
-      () => ({ wallMs: BUDGET_MS / 2 }),
+      (_, { options }) => {
+        made.push(options);
+        // Whatever was drawn, a few operations have taken half of the budget.
+        return { wallMs: BUDGET_MS / 2, options: { ...options, timeLimitMs: 3000, rate: 1 } };
+      },
     );
-    const made: RunOptions[] = [];
-    const onCounted = (_: unknown, { options }: RunSummary) => made.push(options);
     const limits = { budgetMs: BUDGET_MS, nowMs: () => 0, runs: 2 };
-    await hunt(GUESTS, await smallEnvironment({ catalogue: all, pool, onCounted, ...limits }));
+    await hunt(GUESTS, await smallEnvironment({ catalogue: all, pool, ...limits }));
     // A run keeps two seconds and 25 operations.
     expect(made[0]?.timeLimitMs).toBeGreaterThan(2000);
     expect(made[1]).toMatchObject({ timeLimitMs: 2000, rate: 13 });
@@ -103,10 +106,13 @@ describe('with slow guests', () => {
     const { record } = await hunt(GUESTS, environment, table);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
     expect(record.failures).toBeUndefined();
-    const drawn = await slowNodes(7, { budgetMs: undefined, runs: 4 });
+    // Drawn runs differ much in size, so the yardstick is the mean of many, at the pace of the real ones.
+    const drawn = await slowNodes(7, { budgetMs: undefined, runs: 60, pool: imaginaryPool(1, () => 'valid') });
     await hunt(GUESTS, drawn.environment, table);
-    // The cost of a run depends on its faults, so a single run is no yardstick.
-    const wholeMs = drawn.runs.reduce((sum, { wallMs }) => sum + wallMs, 0) / drawn.runs.length;
+    const sizeOf = (some: readonly RunSummary[]) =>
+      some.reduce((sum, { options }) => sum + options.rate * options.timeLimitMs, 0);
+    const pace = runs.reduce((sum, { wallMs }) => sum + wallMs, 0) / sizeOf(runs);
+    const wholeMs = (pace * sizeOf(drawn.runs)) / drawn.runs.length;
     expect(runs[0]?.options.timeLimitMs).toBeLessThan(drawn.runs[0]?.options.timeLimitMs ?? 0);
     expect(runs.filter(({ wallMs }) => wallMs < wholeMs / 2).length).toBeGreaterThan(runs.length / 2);
     expect(runs.length).toBeGreaterThan(BUDGET_MS / wholeMs + 1);
@@ -125,7 +131,8 @@ it('a run of a certification that the budget cuts off counts as left out, and is
 
 it('a hunt tells of a violation before it repeats the run, and shrinks only within its budget', async () => {
   const clusters: number[] = [];
-  const { clock, environment } = await slowNodes(40, {
+  // At this pace, shrinking to the end would take several budgets.
+  const { clock, environment } = await slowNodes(100, {
     shrinks: true,
     failFast: true,
     onFound: () => clusters.push(clock.clusters),

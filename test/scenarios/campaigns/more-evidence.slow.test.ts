@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
+import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
@@ -13,7 +14,8 @@ ignoreMachineLoad();
 
 const calibration = { startMs: 0, restartMs: 0, electionMs: 1400, answerMs: 10 };
 const HOUR_MS = 3_600_000;
-const packet = findPlugin('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
+const catalogue = await loadCatalogue('.');
+const packet = findPlugin('nemesis', 'packet', catalogue.nemeses);
 
 async function certified(backend: Backend, more: readonly Nemesis[] = [], systemOptions = {}) {
   const small = await smallEnvironment();
@@ -76,28 +78,42 @@ describe('a campaign in real time', () => {
 });
 
 describe('a simulated campaign', () => {
-  /** With this seed, no fault of the run with `pause` lasts long enough to depose the leader. */
-  const UNLUCKY = { ...SMALL, seed: 23 };
+  /** Performs the first run with only `pause` itself, with pauses that are too short to depose the leader. */
+  function withBriefPauses(others: Pool, onRun = () => {}): Pool {
+    const here = new RunPool(0, catalogue);
+    let isFirst = true;
+    return {
+      width: () => 1,
+      close: () => others.close(),
+      perform(request, environment) {
+        onRun();
+        const { options } = request;
+        if (!isFirst || options.nemeses.map(({ name }) => name).join() !== 'pause')
+          return others.perform(request, environment);
+        isFirst = false;
+        const nemeses = [{ name: 'pause', options: { duration: '50ms' } }];
+        return here.perform({ ...request, options: { ...options, nemeses } }, environment);
+      },
+    };
+  }
 
   it('repeats a run without a leader change, and names it', async () => {
-    const { record } = await certify(UNLUCKY, await smallEnvironment());
-    expect(record).toMatchObject({
-      verdict: 'valid',
-      replaced: [{ headline: expect.stringContaining('no leader change') }],
-    });
-    expect(record.evidence?.summary).toContain(record.replaced?.[0]?.runId);
+    const pool = withBriefPauses(new RunPool(0, catalogue));
+    const { record } = await certify(SMALL, await smallEnvironment({ pool }));
+    expect(record.verdict).toBe('valid');
+    const replaced = record.replaced?.find(({ title }) => /^register × pause[^+]*$/.test(title));
+    expect(replaced?.headline).toContain('no leader change');
+    expect(record.evidence?.summary).toContain(replaced?.runId);
   });
 
   it('repeats a run without a leader change before further seeds use up the budget', async () => {
     let runs = 0;
-    const environment = await smallEnvironment({
-      budgetMs: 5.5 * HOUR_MS,
-      nowMs: () => runs * HOUR_MS,
-      onRun: () => runs++,
-    });
-    const { record } = await certify({ ...UNLUCKY, profile: 'standard' }, environment);
+    const others = imaginaryPool(1, () => 'valid');
+    const pool = withBriefPauses(others, () => void runs++);
+    const environment = await smallEnvironment({ pool, budgetMs: 5.5 * HOUR_MS, nowMs: () => runs * HOUR_MS });
+    const { record } = await certify({ ...SMALL, profile: 'standard' }, environment);
     expect(record.budget?.leftOut).not.toEqual([]);
-    expect(record.replaced).toHaveLength(1);
+    expect(record.replaced).toMatchObject([{ headline: expect.stringContaining('no leader change') }]);
     expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
   });
 

@@ -5,6 +5,7 @@ import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { imaginaryPool } from '../../support/campaign-runs.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { sized } from '../../support/nightly.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
@@ -88,22 +89,16 @@ it('a run with episodes is proved through its schedule, also as a part of a cert
 });
 
 it('a run that tested too little is replaced by another one', async () => {
-  // The runs are so short that some have no leader change.
-  const options = runOptions({
-    system: 'raft',
-    nodes: 3,
-    nemeses: [{ name: 'kill', options: { duration: '700ms', interval: '500ms' } }],
-    timeLimitMs: 2000,
-    rate: 80,
-  });
+  const options = runOptions({ system: 'raft', nodes: 3, nemeses: [{ name: 'kill', options: {} }] });
+  let runs = 0;
+  const pool = imaginaryPool(1, () => (++runs === 3 ? 'thin-evidence' : 'valid'));
   const failure = { id: 'hunted', causes: ['stale-read'], seen: undefined, failed: [options], population: [options] };
   const { record } = await proveFix(
     { ...planProof(failure, { seed: 1, rate: 0.7 }), runs: 4 },
-    await smallEnvironment(),
+    await smallEnvironment({ pool }),
   );
   const verdicts = record.runs.slice(1).map(({ verdict }) => verdict);
-  expect(verdicts.filter((verdict) => verdict === 'valid')).toHaveLength(4);
-  expect(verdicts).toContain('unknown');
+  expect(verdicts).toEqual(['valid', 'unknown', 'valid', 'valid', 'valid']);
   expect(record.verdict).toBe('valid');
 });
 

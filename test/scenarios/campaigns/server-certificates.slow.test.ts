@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CampaignEnvironment } from '../../../src/campaign/runs/environment.js';
 import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
 import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
@@ -22,7 +22,6 @@ import type { SourceRow } from '../../../src/results/words/describe-sources.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { type Ending, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
-import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const catalogue = withImaginaryServers(await loadCatalogue('.'));
@@ -76,12 +75,6 @@ const episodesOf = ({ runs }: CampaignRecord) =>
   runs.reduce((sum, { verdict, episodes = 0 }) => sum + (verdict === 'valid' ? episodes : 0), 0);
 
 const kindsIn = (runs: CampaignRecord['runs']) => new Set(runs.flatMap(({ counts }) => Object.keys(counts.faults)));
-
-// An empty cache.
-beforeEach(() => {
-  vi.stubEnv('TMPDIR', temporaryFolder());
-  return () => void vi.unstubAllEnvs();
-});
 
 /** A run after the opening and those for missing evidence. */
 const DRAWN_RUN = 'run 4 of episodes (sim)';

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import type { NodeStatus } from '../../../src/core/history/events.js';
 import type { NodeId } from '../../../src/core/kernel/ids.js';
@@ -29,9 +30,11 @@ function systemsWith(countsByTerm: (node: NodeId) => boolean): Catalogue['system
   return new Map([['raft', { ...raft, status }]]);
 }
 
+const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
+const WITH_NEW_TERMS = runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 25_000, rate: 15, seed: 1 });
+
 function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
-  const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
-  return executeRun(runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 25_000, rate: 15, seed: 1 }), {
+  return executeRun(WITH_NEW_TERMS, {
     catalogue: { ...catalogue, systems: systemsWith(countsByTerm) },
     signal: new AbortController().signal,
     onProgress: () => {},
@@ -56,15 +59,29 @@ describe('an adapter whose commit index restarts with each term', () => {
   });
 
   it.each<[string, (node: NodeId) => boolean, RegExp]>([
-    ['the warning', () => true, /Warning from reported-status in 4 of 5 runs.*Not checked, or only in part: catch-up/s],
+    [
+      'the warning',
+      () => true,
+      /Warning from reported-status in 4 of 5 runs.*Not checked, or only in part: [^.]*catch-up in 4 of 5/s,
+    ],
     [
       'that the violation rests on the status',
       (node) => node === 'n2',
-      /Violations in 2 runs: This rests on the nodes/,
+      /Violations in 4 runs: This rests on the nodes/,
     ],
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {
     const small = withPlugins(catalogue, ({ name }) => ['register', 'partition'].includes(name));
-    const environment = await smallEnvironment({ catalogue: { ...small, systems: systemsWith(countsByTerm) } });
+    const systems = systemsWith(countsByTerm);
+    const whole = { ...catalogue, systems };
+    const here = new RunPool(0, whole);
+    // Not every drawn run shows the counter, so each of the four with faults is the run of the tests above.
+    const perform: Pool['perform'] = ({ options, ...request }, given) =>
+      here.perform(
+        { ...request, options: options.nemeses.length > 0 ? WITH_NEW_TERMS : options },
+        { ...given, catalogue: whole },
+      );
+    const pool = { width: () => 1, close: () => here.close(), perform };
+    const environment = await smallEnvironment({ catalogue: { ...small, systems }, pool });
     const { folder } = await certify({ ...SMALL, rate: 4 }, environment);
     for (const page of ['certificate.txt', 'certificate.html']) {
       expect(readFileSync(join(folder, page), 'utf8')).toMatch(caveat);

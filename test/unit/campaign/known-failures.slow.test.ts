@@ -94,12 +94,15 @@ describe('known failures', () => {
           return kills(options) ? { known: [0], isKnown: true, failures: [] } : { situations: [`${hash}`] };
         },
       );
-      await hunt({ ...FORGETFUL, seed: 4 }, await smallEnvironment({ runs: 200, known: KNOWN_OLD, pool, ...more }));
+      await hunt(FORGETFUL, await smallEnvironment({ runs: 200, known: KNOWN_OLD, pool, ...more }));
       return [...made].sort(([left], [right]) => left - right).map(([, options]) => options);
     };
     const whole = await runsOf({});
-    expect(whole.slice(-50).filter(kills).length).toBeLessThan(0.7 * whole.slice(0, 50).filter(kills).length);
     expect(await runsOf({ shard: { index: 2, of: 4 } })).toEqual(whole.filter((_, index) => index % 4 === 1));
+    // One of the eight lanes, long after it has learned. Every second run avoids the cause, and has a third of the kills.
+    const late = (await runsOf({ runs: 8 * 400, shard: { index: 1, of: 8 } })).slice(40);
+    const killsIn = (half: number) => late.filter((run, index) => index % 2 === half && kills(run)).length;
+    expect(killsIn(0)).toBeLessThan(0.7 * killsIn(1));
   });
 
   it('limit the time of the runs of a hunt, once it knows how long they take', async () => {

@@ -152,7 +152,8 @@ describe('a hunt of programs', () => {
         requests.push(request);
         if (request.observes === 'calibration')
           return { calibration: request.number === 18 ? { ...TIMING, electionMs: 5000 } : TIMING };
-        return warns && nemesesOf([request.options]).includes('pause') ? { checks: [WARNING] } : {};
+        const isWarned = warns && nemesesOf([request.options]).includes('pause');
+        return { situations: [], ...(isWarned && { checks: [WARNING] }) };
       },
     );
     const environment = await smallEnvironment({ catalogue, pool, runs: 80, ...more });
@@ -170,13 +171,16 @@ describe('a hunt of programs', () => {
   });
 
   it('follows up a warning with like runs, and with leaders that get hardly any request', async () => {
-    // Few runs have a pause, so a shorter hunt would leave the ratio to chance.
-    const [warned, calm] = [await hunted(true, { runs: 400 }), await hunted(false, { runs: 400 })];
-    const paused = ({ options }: RunRequest) => nemesesOf([options]).includes('pause');
+    const [warned, calm] = [await hunted(true, { runs: 300 }), await hunted(false, { runs: 300 })];
+    // No run reaches anything new, so only follow-ups have the faults of an earlier run: about thirty of them.
+    const repeats = (requests: readonly RunRequest[]) => {
+      const paused = requests.filter(({ options }) => nemesesOf([options]).includes('pause'));
+      return paused.length - new Set(paused.map(({ options }) => JSON.stringify(options.nemeses))).size;
+    };
     // Only the clients of a sparse load wait so long.
     const starved = ({ options: { nemeses, operationTimeoutMs } }: RunRequest) =>
       operationTimeoutMs > 1000 && nemeses.length === 1 && 'follow' in (nemeses[0]?.options ?? {});
-    expect(warned.requests.filter(paused).length).toBeGreaterThan(1.5 * calm.requests.filter(paused).length);
+    expect(repeats(warned.requests)).toBeGreaterThan(repeats(calm.requests) + 8);
     expect([warned.requests.some(starved), calm.requests.some(starved)]).toEqual([true, false]);
   });
 });

@@ -1,5 +1,5 @@
 // A store of registers in one file, with two bugs that both lose a write. With UNSYNCED defined, it takes a power failure.
-// With CARELESS, it takes a write to the disk that fails.
+// With CARELESS, it takes a write to the disk that fails. The store then drops all later writes too, so none hides the loss.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -21,8 +21,12 @@ static void stop(void) {
 }
 
 static void store(int journal, Entry entry) {
+#ifdef CARELESS
+  if (!access("read-only", F_OK)) return;
+#endif
   if (pwrite(journal, &entry, sizeof entry, length * sizeof entry) != sizeof entry) {
 #ifdef CARELESS
+    if (fsync(creat("read-only", 0644)) || fsync(open(".", O_RDONLY))) stop();
     return;
 #endif
     stop();

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Pool } from '../../../../../src/campaign/runs/pool/run-pool.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { hash32 } from '../../../../../src/core/kernel/hash.js';
@@ -11,8 +11,19 @@ import { smallEnvironment } from '../../../../support/small-campaign.js';
 const WORKERS = 16;
 const BUDGET_MS = 300_000;
 
-/** Planning takes no imaginary time. It is over once no run has begun for so many turns of the event loop. */
+/** More turns of the event loop than an imaginary run takes to end. */
 const QUIET_TICKS = 30;
+
+const usesFiles = () =>
+  process.getActiveResourcesInfo().some((name) => /^(FSReq|CloseReq|FileHandleCloseReq)/.test(name));
+
+/** Planning takes no imaginary time. It is over once no run begins, and nothing waits for a file or a module. */
+async function untilPlanned(begun: () => number): Promise<void> {
+  for (let ticks = 0, before = begun(); ticks < QUIET_TICKS; ticks++) {
+    await (ticks === QUIET_TICKS / 2 ? vi.dynamicImportSettled() : setImmediate());
+    if (begun() > before || usesFiles()) [ticks, before] = [0, begun()];
+  }
+}
 
 it('sixteen workers are busy for 85 % of a hunt of five minutes, and all from its first seconds', async () => {
   const imaginary = imaginaryPool(
@@ -40,10 +51,7 @@ it('sixteen workers are busy for 85 % of a hunt of five minutes, and all from it
     isOver = true;
   });
   while (!isOver) {
-    for (let ticks = 0, begun = spans.length; ticks < QUIET_TICKS; ticks++) {
-      await setImmediate();
-      if (spans.length > begun) [ticks, begun] = [0, spans.length];
-    }
+    await untilPlanned(() => spans.length);
     const [next] = spans.filter(({ end }) => end).sort((left, right) => left.toMs - right.toMs);
     if (!next) continue;
     nowMs = next.toMs;
@@ -55,4 +63,4 @@ it('sixteen workers are busy for 85 % of a hunt of five minutes, and all from it
   if (process.env.ASSAY_FIGURES) console.log(`busy: ${busyMs / (WORKERS * BUDGET_MS)}`);
   expect(busyMs / (WORKERS * BUDGET_MS)).toBeGreaterThan(0.85);
   expect(spans.filter(({ fromMs, toMs }) => fromMs <= 5000 && toMs > 5000)).toHaveLength(WORKERS);
-}, 120_000);
+});

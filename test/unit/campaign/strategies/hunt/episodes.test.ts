@@ -177,7 +177,7 @@ describe('the sources of episodes', () => {
   });
 
   it('let thread pauses and crashes at file operations ride on other episodes', async () => {
-    const { runs } = await hunted({ runs: 10, options: { ...onlySource('member-changes'), nodes: 3 } });
+    const { runs } = await hunted({ runs: 30, options: { ...onlySource('member-changes'), nodes: 3 } });
     expect(new Set(nemesesOf(runs.slice(2)).flatMap(({ options }) => options.at ?? []))).toEqual(
       new Set(['any', 'any-file']),
     );
@@ -362,12 +362,12 @@ describe('the sources of episodes', () => {
 describe('the audits of episodes', () => {
   it('crash all nodes less often if a start is costly', async () => {
     const shareIn = ({ runs }: typeof long) => {
-      const drawn = runs.slice(2, 14).filter(({ nodes }) => nodes > 1);
+      const drawn = runs.slice(2).filter(({ nodes }) => nodes > 1);
       return crashesOf(drawn).length / drawn.reduce((sum, run) => sum + countEpisodes(run), 0);
     };
     expect(new Set(crashesOf(long.runs).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
     expect(shareIn(long)).toSatisfy((share) => share > 0.3 && share < 0.8);
-    expect(shareIn(await hunted({ runs: 14, startWork: 500 }))).toSatisfy((share) => share > 0 && share < 0.25);
+    expect(shareIn(await hunted({ runs: 48, startWork: 500 }))).toSatisfy((share) => share > 0 && share < 0.25);
   });
 
   it('leave bare quorums if the server has no leader', async () => {

@@ -214,14 +214,16 @@ describe('a hunt', () => {
 
   it('names a checker that could not decide, but not runs that only tested too little', async () => {
     // Final reads count too, so one key keeps the operations below the ten that a verdict needs.
-    const short = {
-      systemOptions: {},
+    const short = runOptions({
+      system: 'raft',
+      nodes: 3,
+      concurrency: 1,
       nemeses: [],
       timeLimitMs: 2000,
       rate: 1,
       workload: 'register',
       workloadOptions: { keys: 1 },
-    };
+    });
     const raft = findPlugin('system', 'raft', catalogue.systems);
     const undecided = {
       checker: 'oracle',
@@ -233,11 +235,7 @@ describe('a hunt', () => {
     const oracle = { name: 'oracle', reads: 'trace', observe() {}, conclude: () => undecided } as const;
     const poolWith = (traceCheckers: () => Checker[]): SearchEnvironment['pool'] => ({
       ...imaginaryPool(1, () => 'valid'),
-      perform: ({ options }) =>
-        performHunted(
-          { ...options, ...short },
-          { ...catalogue, systems: new Map([['raft', { ...raft, traceCheckers }]]) },
-        ),
+      perform: () => performHunted(short, { ...catalogue, systems: new Map([['raft', { ...raft, traceCheckers }]]) }),
     });
     const { file: brief } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => []) });
     expect([brief.runs.unknown, brief.doubts, brief.error]).toEqual([3, undefined, undefined]);
