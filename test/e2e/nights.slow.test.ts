@@ -32,8 +32,8 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
 
     project.write(`bugs/${name}/reason.txt`, 'Syncs were too slow.');
     project.commit('UNSYNCED', 'CARELESS');
-    // Without the list, so few runs seldom fail a write.
-    const failingWrites = `${LIMITS} --nemesis disk:kind=write-error,power,kill`;
+    // Without the list, so few runs seldom fail a write. If values repeat, a lost write can look like a stale read.
+    const failingWrites = `${LIMITS} --nemesis disk:kind=write-error,power,kill --workload register:values=unique`;
     expect(await night(project, 6, 3, failingWrites)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
     expect(project.news().map(({ schedules }) => schedules[0]?.shows)).toMatchObject([
       { rule: 'lost-write', needs: ['disk-error'] },
