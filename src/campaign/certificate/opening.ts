@@ -27,7 +27,7 @@ const MOST_NAMED = 4;
 const LONGEST_FAULTS = 130;
 
 /** With these, a certification can test less than its profile. Its command has them only if they differ from the default. */
-const FLAGS_OF_SCOPE = /(?<= )--(?:varied-runs|workload) \S+/g;
+const FLAGS_OF_SCOPE = /(?<= )--(?:(?:varied-runs|workload) \S+|plugins none\b)/g;
 
 interface Answer {
   readonly name: string;

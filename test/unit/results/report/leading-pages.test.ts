@@ -95,6 +95,7 @@ describe('a certificate', () => {
         renderCertificateText({ ...certificate, ...on('sim'), command: `assay certify raft ${flags}` }),
       )?.[1];
     expect(profileOf('--seed 1')).toBe('quick, in the simulator.');
+    expect(profileOf('--plugins none')).toBe('quick, in the simulator. Changed by `--plugins none`.');
     expect(profileOf('--workload set --varied-runs 0 --seed 1')).toBe(
       'quick, in the simulator. Changed by `--workload set` and `--varied-runs 0`.',
     );
