@@ -89,7 +89,7 @@ export interface RunRequest {
   readonly measures?: boolean | undefined;
 }
 
-/** Whether a search drew the run's faults. The runs that a profile requires have no number. */
+/** Whether a search planned the run. The runs that a profile lists have no number. */
 export function wasDrawn({ number }: Pick<RunRequest, 'number'>): boolean {
   return number !== undefined;
 }
