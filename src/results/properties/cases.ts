@@ -10,7 +10,12 @@ type Judged = Pick<CampaignRecord, 'conformance' | 'properties'>;
 
 const CHECKS_OF_RAFT: readonly string[] = [RAFT_MESSAGES, 'raft-safety', 'raft-partial'];
 
-const WITHOUT_TICK = { failed: 'failed', 'not-reached': 'not reached', unplayed: 'not played' } as const;
+/** A case fails by any violation. Had that been of the property, the property would be broken, and not merely lack cases. */
+const WITHOUT_TICK = {
+  failed: 'ended by another violation',
+  'not-reached': 'not reached',
+  unplayed: 'not played',
+} as const;
 
 /** Whether the nodes' messages or steps have been judged by Raft's rules. */
 function isCheckedAsRaft({ properties = [] }: Judged): boolean {
@@ -27,7 +32,7 @@ export function suiteOf(campaign: Judged): SuiteState | undefined {
   return campaign.conformance?.isPresumed && !isCheckedAsRaft(campaign) ? undefined : campaign.conformance;
 }
 
-/** Why the property has not earned its tick: "of its 7 cases, 2 not reached". Undefined if it has all its cases. */
+/** Why a property that no run has broken has not earned its tick: "of its 7 cases, 2 not reached". Undefined if it has all its cases. */
 export function casesLackingFor(property: string, campaign: Judged): string | undefined {
   const { cases = [], obstacle, noMessages } = campaign.conformance ?? {};
   const all = cases.filter(({ properties }) => properties.includes(property));

@@ -222,13 +222,16 @@ describe("a server's hunt", () => {
     expect(record.verdict).toBe('valid');
   });
 
-  it('gives another run to the cases after a failed one', async () => {
+  it('gives another run to the cases after a failed one, which costs an unbroken property its tick but is not blamed on it', async () => {
     const failing: Change = ([name]) =>
       name === FIRST.name ? { cases: [{ name, result: 'failed', elections: 1 }] } : {};
     const { record, played } = await hunted(ETCD, { runs: 20 }, failing);
     expect(namesWith(record, 'failed')).toEqual([FIRST.name]);
     expect(played.filter((name) => name === FIRST.name)).toHaveLength(1);
     expect(namesWith(record, 'unplayed')).toEqual([]);
+    const row = propertiesOfCampaign(record).find(({ name }) => name === ROWS[0]?.properties[0]);
+    expect(row?.status).toBe('partly');
+    expect(row?.summary).toMatch(/; of its \d+ cases, 1 ended by another violation$/);
   });
 
   it('leaves out the scenarios of elections only while both the suite and the lot play', async () => {
