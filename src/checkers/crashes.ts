@@ -149,7 +149,8 @@ class CrashChecker implements Checker {
       if (!reason) return [];
       const { crash } = each;
       const title = reason === 'unclassified' && crash.hasSurvived ? titleOfLine(crash) : titleOf(crash);
-      return [{ ...this.anomalyOf(crash, true), title, reason, message: messageOf(crash) }];
+      const spoilt = this.hadSpoiltBytes(crash) && { hadSpoiltBytes: true };
+      return [{ ...this.anomalyOf(crash, true), title, reason, message: messageOf(crash), ...spoilt }];
     });
     const having = (...reasons: string[]) => marked.filter(({ reason }) => reasons.includes(reason));
     const stops = (reason: string, what: string) => {
@@ -181,6 +182,11 @@ class CrashChecker implements Checker {
     if (excuse === 'lost-connection' && fromUs + NEAR_US < crash.timeUs && crash.timeUs < toUs - NEAR_US)
       return 'unrecorded';
     return excuse ?? UNKNOWN_REASONS[crash.cause] ?? markByAssertion(crash, this.broken);
+  }
+
+  private hadSpoiltBytes({ node, timeUs }: CrashEvent): boolean {
+    const faults = this.timeline.faults({ node, trait: 'spoils-bytes', fromUs: timeUs, toUs: timeUs });
+    return faults.some(({ inject }) => inject.probe.confirmed);
   }
 
   private judge(

@@ -6,7 +6,8 @@ import { groupBy } from '../core/kernel/maps.js';
 export function dedupeMarked(findings: readonly MarkedFinding[]): Pick<CheckResult, 'marked'> {
   const groups = groupBy(
     findings,
-    ({ reason, kind, place, message = '' }) => `${reason} ${kind} ${place} ${logLineTemplate(message)}`,
+    ({ reason, kind, place, message = '', hadSpoiltBytes }) =>
+      `${reason} ${kind} ${place} ${hadSpoiltBytes} ${logLineTemplate(message)}`,
   );
   const marked = [...groups].map(([, alike]) => ({ ...(alike[0] as MarkedFinding), times: alike.length }));
   return marked.length > 0 ? { marked } : {};

@@ -185,6 +185,8 @@ export interface MarkedFinding extends Anomaly {
   readonly reason: MarkReason;
   /** What the program said, such as its panic. A campaign counts equal messages together. Default: `kind` and `place`. */
   readonly message?: string;
+  /** Present for a crash while a fault had spoilt bytes on that node's disk. */
+  readonly hadSpoiltBytes?: boolean;
   /** How many alike findings of the run this one stands for. Default: 1. */
   readonly times?: number;
 }

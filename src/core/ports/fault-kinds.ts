@@ -9,6 +9,7 @@ export type FaultTrait =
   | 'may-end' // The process may be gone until the heal, by a crash or with the node's removal.
   | 'takes-away' // The node may be out of the cluster. Nemeses never inject two such faults into a node at once.
   | 'breaks-disk' // Calls of the disk fail, or return wrong bytes.
+  | 'spoils-bytes' // The node reads other bytes than it wrote, so a checksum may fail.
   | 'fails-io' // Calls of the disk fail.
   | 'loses-data' // A correct node may afterwards lack what it had synced.
   | 'alters-state' // A correct node's state need not be that of the others.
@@ -36,7 +37,7 @@ const TRAITS: Readonly<Record<FaultKind, readonly FaultTrait[]>> = {
   'disk-full': [...BAD_DISK, 'fails-io', 'needs-own-disk'],
   'disk-slow': ['stalls', 'delays-writes', 'timed-probe'],
   'disk-unreadable': [...BAD_DISK, 'fails-io', 'restarts', 'needs-own-disk'],
-  'bit-flip': [...BAD_DISK, 'alters-state', 'restarts', 'needs-own-disk'],
+  'bit-flip': [...BAD_DISK, 'spoils-bytes', 'alters-state', 'restarts', 'needs-own-disk'],
   'clock-jump': ['timed-probe'],
   'clock-rate': ['skews-timers', 'timed-probe'],
   'transfer-leadership': ['needs-peers', 'needs-leader'],

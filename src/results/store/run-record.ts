@@ -68,6 +68,7 @@ const anomalySchema = z.object({
 const markedFindingSchema = anomalySchema.extend({
   reason: z.enum(MARK_REASONS),
   message: z.string().optional(),
+  hadSpoiltBytes: z.boolean().optional(),
   times: z.number().int().positive().optional(),
 });
 

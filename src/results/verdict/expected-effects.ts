@@ -3,23 +3,25 @@
 import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { WIPED } from '../../checkers/replicas/node-faults.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
-import { namesDiskError, namesFailedChecksum } from '../../core/history/disk-words.js';
+import { namesDiskError, namesFailedCall, namesFailedChecksum } from '../../core/history/disk-words.js';
 import type { ExpectedEffect } from '../store/caveats.js';
 
 interface Marked {
   readonly reason: MarkReason;
   readonly message?: string | undefined;
+  readonly hadSpoiltBytes?: boolean | undefined;
 }
 
 /**
  * Undefined for a finding that somebody should review. An excuse alone is not enough, because it gives a system the
  * benefit of the doubt: an exit after a disk fault is expected only if the node names the error that Assay injected.
  */
-export function expectedEffectOf(checker: string, { reason, message = '' }: Marked): ExpectedEffect | undefined {
+export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffect | undefined {
+  const { reason, message = '' } = finding;
   const isExit = checker === CRASHES_CHECK;
   switch (reason) {
     case 'bad-disk':
-      return isExit && (namesDiskError(message) || namesFailedChecksum(message)) ? 'disk-exit' : undefined;
+      return isExit && namesInjectedError(finding) ? 'disk-exit' : undefined;
     case 'stalled-disk':
       return 'disk-exit';
     case 'no-member':
@@ -35,4 +37,9 @@ export function expectedEffectOf(checker: string, { reason, message = '' }: Mark
     default:
       return undefined;
   }
+}
+
+/** A wrong checksum after a failed write or a power failure shows that the server does not recover from a torn record. */
+function namesInjectedError({ message = '', hadSpoiltBytes = false }: Marked): boolean {
+  return namesFailedChecksum(message) ? hadSpoiltBytes || namesFailedCall(message) : namesDiskError(message);
 }

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { crashChecker } from '../../../../src/checkers/crashes.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { caveatsSection } from '../../../../src/results/report/campaign/caveats-section.js';
 import { caveatsOf, countMarked } from '../../../../src/results/verdict/caveats.js';
@@ -13,7 +16,10 @@ import { fault, judged, status } from '../../checkers/replicas/reports.js';
 
 it.each<[string, MarkReason, string, string | undefined]>([
   ['crashes', 'bad-disk', 'cannot write "wal": input/output error', 'disk-exit'],
-  ['crashes', 'bad-disk', 'record 3 does not match its checksum', 'disk-exit'],
+  ['crashes', 'bad-disk', 'record 3 does not match its checksum', undefined],
+  ['crashes', 'bad-disk', 'IoError(InvalidData, "crc32 mismatch")', undefined],
+  ['crashes', 'bad-disk', 'IoError(Other)', 'disk-exit'],
+  ['crashes', 'bad-disk', 'cannot write the checksum: no space left on device', 'disk-exit'],
   ['crashes', 'bad-disk', 'tocommit(9) is out of range. Was the raft log corrupted?', undefined],
   ['crashes', 'bad-disk', 'exit code 1', undefined],
   ['own-assertions', 'bad-disk', 'no space left on device', undefined],
@@ -41,6 +47,34 @@ it.each([
   const removal = fault(3, 5, { kind: 'remove-member', nodes: ['n2'], wipe });
   const rows = countMarked([judged([log(9, 1, 2.9), removal, log(0, 4, 4.2)]).conclude()]);
   expect(rows.map(({ reason, expected }) => [reason, expected])).toEqual([['no-member', effect]]);
+});
+
+describe('an exit of n1 over a checksum', () => {
+  const exitAt = (seconds: number): RunEvent => {
+    const timeUs = seconds * 1e6;
+    const crash = { kind: 'crash', timeUs, node: 'n1', cause: 'exit', reason: 'IoError: bad crc32', log: [] } as const;
+    return { kind: 'note', timeUs, text: '', excuse: 'bad-disk', crash };
+  };
+  const checked = (...events: RunEvent[]) => checkEvents(events, [crashChecker()], 1000);
+  const flip = (node: string, from = 3, until = 5) => fault(from, until, { kind: 'bit-flip', nodes: [node] });
+  const unconfirmed = flip('n1').map((event) => ({ ...event, probe: { confirmed: false, detail: '' } }));
+
+  it.each([
+    ['is expected while n1 has a flipped bit', flip('n1'), 'disk-exit'],
+    ['is a finding if n2 has the flipped bit', flip('n2'), undefined],
+    ['is a finding after the bit was restored', flip('n1', 1, 2), undefined],
+    ['is a finding before the bit is flipped', flip('n1', 6, 7), undefined],
+    ['is a finding if no bit could be flipped', unconfirmed, undefined],
+    ['is a finding on a full disk', fault(3, 5, { kind: 'disk-full', nodes: ['n1'] }), undefined],
+    ['is a finding on an unreadable disk', fault(3, 5, { kind: 'disk-unreadable', nodes: ['n1'] }), undefined],
+  ])('%s', async (_, events, effect) => {
+    expect(countMarked(await checked(...events, exitAt(4))).map(({ expected }) => expected)).toEqual([effect]);
+  });
+
+  it('stays a finding beside an expected one with the same words', async () => {
+    const { record } = await huntChecks([await checked(...flip('n1'), exitAt(4), exitAt(9))]);
+    expect(describeSetAside(record)).toBe('1 finding to review. 1 exit after a disk fault, as expected.');
+  });
 });
 
 describe('two exits that name a disk error, and one that does not', () => {
