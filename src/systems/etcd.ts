@@ -208,3 +208,6 @@ export default defineSystem({
     logSteps: readLogSteps,
   },
 });
+
+/** For adapters that build on this one. Our own runs save no write-ahead logs, because the messages show the same steps. */
+export const FIELDS_FOR_COPIES = { dataFiles: [WAL_FILES] };

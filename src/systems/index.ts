@@ -8,13 +8,11 @@
  * ```
  */
 
-import { WAL_FILES } from './etcd/write-ahead-log.js';
-import builtInEtcd from './etcd.js';
+import builtInEtcd, { FIELDS_FOR_COPIES as ETCD_FIELDS } from './etcd.js';
 import builtInEtcdRaft from './etcd-raft.js';
 import builtInHashicorpRaft from './hashicorp-raft.js';
 import basicNats from './nats/basic.js';
-import { readLogSteps as readNatsLogSteps } from './nats/log-steps.js';
-import builtInNats from './nats.js';
+import builtInNats, { FIELDS_FOR_COPIES as NATS_FIELDS } from './nats.js';
 import builtInOpenraft from './openraft.js';
 import builtInRatis from './ratis.js';
 import builtInRedis from './redis.js';
@@ -58,10 +56,9 @@ function asBase<BuiltIn extends { readonly offers: readonly string[] }>(system: 
   return { ...system, offers: system.offers.filter((offer) => !NOT_INHERITED.includes(offer)) };
 }
 
-// Users' adapters rely on `dataFiles` and `logSteps`. Our own systems do without them, because their messages show the same steps.
-export const etcd: typeof builtInEtcd = { ...asBase(builtInEtcd), dataFiles: [WAL_FILES] };
-export const nats: typeof basicNats = { ...basicNats, logSteps: readNatsLogSteps };
-export const fullNats: typeof builtInNats = { ...asBase(builtInNats), logSteps: readNatsLogSteps };
+export const etcd: typeof builtInEtcd = { ...asBase(builtInEtcd), ...ETCD_FIELDS };
+export const nats: typeof basicNats = { ...basicNats, ...NATS_FIELDS };
+export const fullNats: typeof builtInNats = { ...asBase(builtInNats), ...NATS_FIELDS };
 
 export const etcdRaft = asBase(builtInEtcdRaft);
 export const fullZookeeper = asBase(builtInZookeeper);

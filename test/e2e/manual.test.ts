@@ -31,15 +31,37 @@ describe('assay docs', () => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });
   });
 
-  it("runs the user's plugins only for a name that the manual lacks", async () => {
+  it("runs the user's plugins only for their own names", async () => {
     const mark = join(temporaryFolder(), 'loaded');
     const folder = folderWith({
       'nemeses/mine.mjs': `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(mark)}, '');`,
     });
-    await quickAssay(folder, ['docs', 'linearizability', 'crashes']);
+    for (const words of ['linearizability crashes', 'liferaft', 'stale-raed', 'mine --plugins none'])
+      await quickAssay(folder, ['docs', ...words.split(' ')]);
     expect(existsSync(mark)).toBe(false);
     await quickAssay(folder, ['docs', 'mine']);
     expect(existsSync(mark)).toBe(true);
+  });
+
+  it("explains and suggests the user's names, whatever else is broken", async () => {
+    const nemesis = (name: string) =>
+      `import { z } from 'assay/plugin';
+       export default { name: ${name}, description: 'It is ours.', options: z.object({}), needs: () => [], next() {} };`;
+    const folder = folderWith({
+      'nemeses/first.mjs': nemesis("'flaky-switch'"),
+      'nemeses/second.mjs': nemesis("['odd', 'cable'].join('-')"),
+      'nemeses/partitio.mjs': "throw new Error('out of order');",
+      workloads: 'a file, not a folder',
+    });
+    const told = async (words: string) => {
+      const { stdout, stderr } = await quickAssay(folder, ['docs', ...words.split(' ')]);
+      return stdout + stderr;
+    };
+    expect(await told('flaky-switch')).toContain('a nemesis. It is ours.');
+    expect(await told('flaky-swich')).toContain('Did you mean "flaky-switch"?');
+    expect(await told('partitio')).toMatch(/Skipped a plugin: .*out of order.*Did you mean "partition"\?/s);
+    expect(await told('odd-cable')).toContain('add --plugins all');
+    expect(await told('odd-cable --plugins all')).toContain('a nemesis. It is ours.');
   });
 
   it('suggests a topic for a misspelt one', async () => {

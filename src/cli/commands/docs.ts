@@ -4,30 +4,51 @@ import { packageFolder } from '../../backends/package-files.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { loadCatalogue } from '../../run/catalogue/catalogue.js';
+import { guessPluginNames } from '../../run/catalogue/named-plugins.js';
 import { CONTENTS_TOPIC, findTopics, readManual, type Topic, topicName } from '../docs/manual.js';
 import { mutantTopics } from '../docs/mutants.js';
 import { pluginTopics, printedNameTopics } from '../docs/printed-names.js';
 import { protocolRuleTopics } from '../docs/protocol-rules.js';
+import { choiceFlag } from '../flags/typed-flags.js';
 import { shortPath } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
 /** `assay docs [topic...]`: prints chapters of the manual, or the entry of any name that Assay prints. */
 export function addDocsCommand(program: Command, session: Session): void {
-  program.command('docs [topic...]').action(async (names: string[]) => {
-    const manual = readManual();
-    if (manual.length === 0)
-      throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
-    const written = [...manual, ...protocolRuleTopics(), ...mutantTopics()];
-    const derived = printedNameTopics();
-    // Several words may be one topic, such as "known failures".
-    const whole = names.join(' ') || CONTENTS_TOPIC;
-    // Loading the plugins takes time, and runs the user's code.
-    const isKnown = (name: string): boolean => lookUp(written, derived, name).length > 0;
-    if (!isKnown(whole) && !names.every(isKnown)) derived.push(...pluginTopics(await loadCatalogue(session.folder)));
-    const asked = isKnown(whole) ? [whole] : names;
-    const found = asked.flatMap((name) => requireTopics(written, derived, name));
-    session.print(render([...new Set(found)]));
-  });
+  program
+    .command('docs [topic...]')
+    .addOption(
+      choiceFlag(
+        'plugins',
+        'which of your plugins to load for a topic that the manual lacks (default: those whose file has that name in it)',
+        ['none', 'all'],
+      ),
+    )
+    .action(async (names: string[], { plugins }: { readonly plugins?: 'none' | 'all' }) => {
+      const manual = readManual();
+      if (manual.length === 0)
+        throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
+      const written = [...manual, ...protocolRuleTopics(), ...mutantTopics()];
+      const derived = printedNameTopics();
+      // Several words may be one topic, such as "known failures".
+      const whole = names.join(' ') || CONTENTS_TOPIC;
+      const isKnown = (name: string): boolean => lookUp(written, derived, name).length > 0;
+      const unloaded: string[] = [];
+      if (!isKnown(whole) && !names.every(isKnown)) {
+        // Loading a plugin runs the user's code, so a misspelt name loads none.
+        const wanted = [whole, ...names.filter((name) => !isKnown(name))].map(topicName);
+        const guessed = plugins === 'none' ? new Map<string, string[]>() : guessPluginNames(session.folder);
+        const admits = (file: string): boolean =>
+          plugins === 'all' || (guessed.get(file) ?? []).some((name) => wanted.includes(topicName(name)));
+        const catalogue = await loadCatalogue(plugins === 'none' ? undefined : session.folder, admits);
+        for (const { error } of catalogue.broken ?? []) session.note(`Skipped a plugin: ${error.message}`);
+        derived.push(...pluginTopics(catalogue));
+        for (const [file, [ofFile = '', inText = ofFile]] of guessed) if (!admits(file)) unloaded.push(inText);
+      }
+      const asked = isKnown(whole) ? [whole] : names;
+      const found = asked.flatMap((name) => requireTopics(written, derived, name, unloaded));
+      session.print(render([...new Set(found)]));
+    });
 }
 
 /** A derived entry comes after the manual's own, and hides none of its former names. */
@@ -36,15 +57,21 @@ function lookUp(written: readonly Topic[], derived: readonly Topic[], name: stri
   return found.some(({ kind }) => kind === 'chapter') ? found : [...found, ...findTopics(derived, name)];
 }
 
-function requireTopics(written: readonly Topic[], derived: readonly Topic[], name: string): Topic[] {
+/** @param unloaded the likely names of the user's plugins that have no entry, because they were not loaded */
+function requireTopics(
+  written: readonly Topic[],
+  derived: readonly Topic[],
+  name: string,
+  unloaded: readonly string[],
+): Topic[] {
   const found = lookUp(written, derived, name);
   if (found.length > 0) return found;
-  const all = new Set([...written, ...derived].flatMap(({ names }) => names));
+  const all = new Set([...[...written, ...derived].flatMap(({ names }) => names), ...unloaded.map(topicName)]);
   const similar = didYouMean(topicName(name), all).replace(/;.*/, '.');
   throw new AssayError(
     'unknown-name',
     `the manual has no topic "${name}"`,
-    `${similar} \`assay docs\` lists the chapters.`,
+    `${similar} \`assay docs\` lists the chapters.${unloaded.length > 0 ? ' For a name that a plugin of yours computes, add --plugins all.' : ''}`,
   );
 }
 

@@ -13,7 +13,7 @@ interface ImportOptions {
  * Imports a plugin or a specification. It can load TypeScript, so neither needs a build. When Assay runs from its
  * sources, tsx or vitest already compiles TypeScript.
  */
-export async function importModule(path: string, options: ImportOptions = {}): Promise<{ default?: unknown }> {
+export async function importModule(path: string, options: ImportOptions = {}): Promise<Record<string, unknown>> {
   const url = pathToFileURL(path).href;
   if (import.meta.url.endsWith('.ts')) return import(url);
   // Built-in plugins find `assay/plugin` in their own package, so they skip the hooks, which cost a thread and slow

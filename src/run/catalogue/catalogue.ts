@@ -41,6 +41,7 @@ import {
   SINGULAR_OF_KIND,
   scenarioFiles,
   stem,
+  systemForRuns,
   systemWithOptions,
 } from './plugin-files.js';
 
@@ -164,8 +165,8 @@ async function loadKind<T extends Plugin>(kind: FileKind, files: readonly string
   return plugins;
 }
 
-/** Guesses the name of a plugin that does not load, from its file name and its source text. */
-function namesIn(file: string): string[] {
+/** Guesses the name of a plugin without loading it: first its file's name, then those in its source text. */
+export function namesIn(file: string): string[] {
   const text = tryOrUndefined(() => readFileSync(file, 'utf8')) ?? '';
   const named = text.matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w -]+)['"`]/g);
   return [stem(file), ...[...named].map(([, name]) => name as string)];
@@ -286,7 +287,7 @@ export function findPlugin<T>(what: string, name: string, from: ReadonlyMap<stri
 }
 
 /**
- * Looks up a system, and computes those of its fields that depend on the options.
+ * Looks up a system as a run uses it, and computes those of its fields that depend on the options.
  *
  * @throws AssayError as {@link findPlugin} does; `bad-option` if a field depends on options that are not valid
  */
@@ -294,7 +295,7 @@ export function findSystem(
   run: { readonly system: string; readonly systemOptions?: RunOptions['systemOptions'] | undefined },
   { systems }: Pick<Catalogue, 'systems'>,
 ): System {
-  const system = findPlugin('system', run.system, systems);
+  const system = systemForRuns(findPlugin('system', run.system, systems));
   const parse = () => parseOptions(`system ${system.name}`, system.options, run.systemOptions ?? {});
   const bin = givenBin(system, run.systemOptions);
   // Wrong options are reported when a run is planned.

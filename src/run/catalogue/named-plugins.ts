@@ -1,8 +1,8 @@
 import { relative, resolve } from 'node:path';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type Catalogue, loadCatalogue, requireUnbroken } from './catalogue.js';
-import { PLUGIN_KINDS, pluginFiles, stem } from './plugin-files.js';
+import { type Catalogue, loadCatalogue, namesIn, requireUnbroken } from './catalogue.js';
+import { PLUGIN_KINDS, pluginFiles, scenarioFiles, stem } from './plugin-files.js';
 
 /**
  * Assay's own plugins, and only those files of `folder` that the user names. The others are not imported, so their code does
@@ -24,4 +24,10 @@ export async function loadNamedPlugins(folder: string, names: readonly string[])
     );
   });
   return requireUnbroken(await loadCatalogue(folder, (file) => named.includes(file)));
+}
+
+/** For each plugin file of `folder`, the names that its plugin may have. No file is imported. */
+export function guessPluginNames(folder: string): Map<string, string[]> {
+  const files = PLUGIN_KINDS.flatMap((kind) => pluginFiles(resolve(folder, kind)));
+  return new Map([...files, ...scenarioFiles(resolve(folder, 'scenarios'))].map((file) => [file, namesIn(file)]));
 }

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withOptions } from '../../core/contracts/adapter/by-options.js';
@@ -53,7 +53,7 @@ export function builtInFiles(kind: PluginKind): ReadonlyMap<string, string> {
 }
 
 export function pluginFiles(folder: string): string[] {
-  if (!existsSync(folder)) return [];
+  if (!existsSync(folder) || !statSync(folder).isDirectory()) return [];
   return readdirSync(folder)
     .filter((file) => ['.ts', '.mts', '.js', '.mjs'].includes(extname(file)) && !/\.(d|test)\.m?ts$/.test(file))
     .sort()
@@ -83,11 +83,27 @@ const offered = new WeakMap<Plugin, System>();
 /** The system from which {@link systemWithOptions} made a copy. */
 const originals = new WeakMap<object, object>();
 
+/** For a built-in system with `FIELDS_FOR_COPIES`, the system without them. */
+const forRuns = new WeakMap<System, System>();
+
+/** A built-in system has some fields only for programs that read or copy it. Its own runs do without them. */
+export function systemForRuns(system: System): System {
+  return forRuns.get(system) ?? system;
+}
+
+function withFieldsForCopies(system: System, fields: Partial<System> | undefined): System {
+  if (!fields) return system;
+  const whole = { ...system, ...fields };
+  forRuns.set(whole, system);
+  originals.set(system, whole);
+  return whole;
+}
+
 /** The system as it is with these parsed options, and with `--bin`. It counts as coming from the same file. */
 export function systemWithOptions(system: System, options: unknown, bin?: string): System {
   const computed = withRoomForTraitors(withOptions(system, options), options);
   const copy = bin === undefined ? computed : withProgram(computed, bin);
-  if (copy !== system) originals.set(copy, system);
+  if (copy !== system) originals.set(copy, originals.get(system) ?? system);
   return copy;
 }
 
@@ -124,8 +140,11 @@ export function isPartOfBuiltIn(part: unknown, name: string): boolean {
 export async function loadPlugin(path: string, kind: FileKind): Promise<Plugin> {
   for (const [plugin, file] of sources) if (file === path) return plugin as Plugin;
   let exported: unknown;
+  let forCopies: Partial<System> | undefined;
   try {
-    exported = (await importModule(path, { isBuiltIn: isBuiltInFile(path) })).default;
+    const module = await importModule(path, { isBuiltIn: isBuiltInFile(path) });
+    exported = module.default;
+    if (isBuiltInFile(path)) forCopies = module.FIELDS_FOR_COPIES as typeof forCopies;
     // An adapter may export a plain object.
     if (kind === 'systems' && ['node', 'client'].some((field) => field in Object(exported)))
       exported = defineSystem(exported as SystemDefinition);
@@ -134,7 +153,8 @@ export async function loadPlugin(path: string, kind: FileKind): Promise<Plugin> 
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
   const written = kind === 'scenarios' ? asScenario(exported, path) : asPlugin(exported, path, kind);
-  const plugin = kind === 'systems' ? getOrAdd(offered, written, () => withBinOption(written as System)) : written;
+  const asOffered = (): System => withFieldsForCopies(withBinOption(written as System), forCopies);
+  const plugin = kind === 'systems' ? getOrAdd(offered, written, asOffered) : written;
   // Keep the first file: a user's file may re-export a built-in plugin, which still counts as built in.
   for (const each of [plugin, written]) if (!sources.has(each)) sources.set(each, path);
   return plugin;
