@@ -40,8 +40,10 @@ const common = {
 const sharedModules = { isolate: false, unstubEnvs: true };
 /** Tests compare printed text, and `CI` or a terminal would turn colours on. */
 const NO_COLOUR = { NO_COLOR: '1' };
+/** For the same reason, a campaign must not say that `ASSAY_TEST_SEED_SHIFT` is set. */
+const QUIET_SHIFT = { ASSAY_TEST_QUIET_SHIFT: '1' };
 /** Each new process of Node would parse these certificates. Only at night does npm need them, to reach its registry. */
-const env = { ...NO_COLOUR, ...(!IS_NIGHTLY && { NODE_EXTRA_CA_CERTS: '' }) };
+const env = { ...NO_COLOUR, ...QUIET_SHIFT, ...(!IS_NIGHTLY && { NODE_EXTRA_CA_CERTS: '' }) };
 const execArgv = [...COMPILER_FLAGS, ...HEAP_FLAGS];
 const GIVE_WAY = 'test/support/give-way.ts';
 const UNSTUB_ENVS = 'test/support/unstub-envs.ts';

@@ -4,6 +4,7 @@ import { withBugsOfMainBranch } from '../campaign/bugs/for-change.js';
 import { openBugFolder } from '../campaign/bugs/open-folder.js';
 import type { CampaignEnvironment, StoredCampaign } from '../campaign/runs/environment.js';
 import { defaultJobs } from '../campaign/runs/pool/default-jobs.js';
+import { seedShiftNote } from '../campaign/strategies/draw-seed.js';
 import type { System } from '../core/contracts/system.js';
 import { count, grouped } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
@@ -60,10 +61,13 @@ export async function performCampaign(
   perform: (environment: CampaignEnvironment) => Promise<StoredCampaign>,
 ): Promise<StoredCampaign> {
   const flags = command.opts<CampaignFlags>();
-  const { results, shard, known, verbose } = flags;
+  const { results, shard, known } = flags;
+  const { verbose } = session;
   const { budgetMs, failFast, jobs, kept: keptLimits } = limitsOf(flags, earlier);
   const bugs =
     system === undefined ? undefined : await bugsOf(flags, catalogue.systems.get(system) ?? { name: system }, earlier);
+  const shifted = seedShiftNote();
+  if (shifted) session.noteOnce(shifted);
   const summary = new CampaignSummary(session, {
     summary: (campaign) =>
       printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),

@@ -8,6 +8,7 @@ import { assayBuild } from '../run/record/assay-build.js';
 import { COMMANDS } from './command-list.js';
 import { EXIT, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
+import { followVerboseFlag } from './flags/verbose-flag.js';
 import { layOutHelp } from './help-layout.js';
 import { nodeVersionError } from './required-node.js';
 import { Session } from './session.js';
@@ -58,6 +59,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
     program = await buildProgram(words, session);
     const parsed = await withSystemFlags(program, words, session);
     noteRepeatedFlags(program, session);
+    followVerboseFlag(program, session);
     await program.parseAsync(parsed, { from: 'user' });
   } catch (error) {
     if (error instanceof NeedsContainerError) {

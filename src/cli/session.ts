@@ -21,7 +21,7 @@ export class Session {
   folder = process.cwd();
   private readonly abort = new AbortController();
   private readonly noted = new Set<string>();
-  /** Whether the verdict of a run lists every check. */
+  /** Whether results are printed with all details, as `--verbose` asks. */
   verbose = false;
   /** Whether anything has been printed to stderr. */
   hasNoted = false;

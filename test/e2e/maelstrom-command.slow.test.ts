@@ -31,7 +31,9 @@ describe('assay maelstrom test', () => {
     const folder = folderWith({ 'systems/maelstrom.mjs': "throw new Error('loaded');" });
     const flags = '--node-count 2 --rate 0 --nemesis partition --log-net-send --log-net-recv --log-stderr --seed 1';
     const bin = join(PACKAGE_ROOT, 'src/cli/templates/nodes/python/main.py');
-    const { exitCode, stdout, stderr } = await test(folder, 'lin-kv', `${flags} --bin ${bin} -- --json`);
+    const { exitCode, stdout, stderr } = await test(folder, 'lin-kv', `${flags} --verbose --bin ${bin} -- --json`);
+    expect(stdout).toMatch(/ crashes +No node crashed by itself/);
+    expect(stdout).not.toMatch(/^Replay: .*--verbose/m);
     expect(stdout).toMatch(/^VALID {2}No violation was found, but the run tested little/);
     expect(stdout).toMatch(/operations 0 .* faults\s+confirmed\s+1\s+of\s+1/s);
     expect(stdout).toMatch(/^Replay: npx --no assay maelstrom test --workload lin-kv .* --seed 1 -- --json$/m);

@@ -21,6 +21,24 @@ it.each(['debug latest --at 0.5s --pcap', 'report latest --junit'])("`%s` leaves
   expect(readFileSync(join(folder, 'notes'), 'utf8')).toBe('mine');
 });
 
+it.each(['replay', 'report'])('`%s` lists every check only with --verbose', async (command) => {
+  const { folder } = await stored();
+  const line = /✓ crashes +No node crashed by itself/;
+  expect((await quickAssay(folder, [command, 'latest'])).stdout).not.toMatch(line);
+  expect((await quickAssay(folder, [command, 'latest', '--verbose'])).stdout).toMatch(line);
+});
+
+it.each([
+  ['1', 1],
+  ['', 0],
+])('a campaign with ASSAY_TEST_SEED_SHIFT="%s" names that variable %i times', async (shift, times) => {
+  const environment = { ASSAY_TEST_SEED_SHIFT: shift, ASSAY_TEST_QUIET_SHIFT: '' };
+  const explore = 'explore raft --nodes 1 --runs 1 --jobs 1 --seed 1'.split(' ');
+  const { stdout, stderr } = await quickAssay(temporaryFolder(), explore, environment);
+  expect(stdout).toContain('Report:');
+  expect(stderr.match(/ASSAY_TEST_SEED_SHIFT/g) ?? []).toHaveLength(times);
+});
+
 it('--junit replaces an earlier report', async () => {
   const { folder } = await stored();
   writeFileSync(join(folder, 'junit.xml'), '<testsuites/>');

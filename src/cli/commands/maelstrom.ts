@@ -69,7 +69,9 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
  * system of the same name.
  */
 function replayOf({ given, args }: TestCommand, seed: number): string {
-  const ofOneRun = [...given].filter(([flag]) => !['--seed', '--test-count', '--results', '--json'].includes(flag));
+  const ofOneRun = [...given].filter(
+    ([flag]) => !['--seed', '--test-count', '--results', '--json', '--verbose'].includes(flag),
+  );
   const words = [...ofOneRun.flatMap(([, each]) => each), '--seed', String(seed), ...(args.length > 0 ? ['--'] : [])];
   return `npx --no assay maelstrom test ${[...words, ...args].map(shellQuote).join(' ')}`;
 }

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { mergeShards } from '../../campaign/strategies/merge-shards.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { exitCodeOfCampaign } from '../exit-codes.js';
-import { verboseFlag } from '../flags/campaign-flags.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
+import { verboseFlag } from '../flags/verbose-flag.js';
 import { printCampaign } from '../output/print-campaign.js';
 import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -14,7 +14,6 @@ interface MergeFlags {
   readonly results: string;
   readonly signKey?: KeyObject;
   readonly bugs?: string;
-  readonly verbose?: boolean;
 }
 
 /** `assay merge <folder...>`: joins the shards of a campaign. */
@@ -24,7 +23,7 @@ export function addMergeCommand(program: Command, session: Session): void {
     .option('--bugs <folder>', 'the folder of bugs to update (default: the --bugs folder of the shards)')
     .addOption(signKeyFlag())
     .addOption(resultsFlag())
-    .addOption(verboseFlag())
+    .addOption(verboseFlag('campaign'))
     .option('--json', "print the whole campaign's record as JSON")
     .addHelpText(
       'after',
@@ -37,7 +36,7 @@ Assay looks for shards in each folder and its subfolders, and copies their runs 
         mergeShards(folders, store, flags.signKey, flags.bugs),
       );
       const { record, missing } = merged;
-      printCampaign(merged, session, { verbose: flags.verbose });
+      printCampaign(merged, session, { verbose: session.verbose });
       if (missing.length > 0)
         session.note(`These shards are not in the folders that you named: ${missing.join(', ')} of ${merged.shards}`);
       for (const folder of merged.withoutShards) session.noteUnused(folder, 'it has no shard of a campaign');

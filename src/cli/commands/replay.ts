@@ -18,6 +18,7 @@ import { confirmFixFlag, knownFailuresFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
+import { verboseFlag } from '../flags/verbose-flag.js';
 import { type LoadedReplay, loadReplay } from '../load-replay.js';
 import { withProgress } from '../output/with-progress.js';
 import { performReplays } from '../perform-replays.js';
@@ -77,6 +78,7 @@ export function addReplayCommand(program: Command, session: Session): void {
     .addOption(confirmFixFlag())
     .addOption(knownFailuresFlag())
     .addOption(resultsFlag())
+    .addOption(verboseFlag('run'))
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
       const store = new ResultsStore(flags.results);

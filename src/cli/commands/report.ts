@@ -11,6 +11,7 @@ import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';
+import { verboseFlag } from '../flags/verbose-flag.js';
 import { namedCampaign } from '../named-campaign.js';
 import { printRun } from '../output/print-run.js';
 import { withProgressIfSlow } from '../output/with-progress.js';
@@ -20,7 +21,6 @@ interface ReportFlags {
   readonly junit?: string;
   readonly around?: number;
   readonly results: string;
-  readonly verbose?: boolean;
 }
 
 /** `assay report <run>`: prints the verdict of a recorded run and writes its report again. */
@@ -30,10 +30,9 @@ export function addReportCommand(program: Command, session: Session): void {
     .option('--junit <file>', 'also write JUnit XML to this file')
     .addOption(durationFlag('around', 'also show all operations, messages and logs around this time, such as 12.5s'))
     .addOption(resultsFlag())
-    .option('--verbose', 'also print the summary of every check')
+    .addOption(verboseFlag('run'))
     .option('--json', "print the run's record as JSON")
     .action(async (run: string, flags: ReportFlags) => {
-      session.verbose = flags.verbose === true;
       const store = new ResultsStore(flags.results);
       const folder = openRun(store, run);
       const record = await folder.readRecord();

@@ -29,6 +29,7 @@ import { parsePluginSpecs, parseWorkloads } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { newSystemOptions } from '../flags/system-flags.js';
 import { badValueError, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
+import { verboseFlag } from '../flags/verbose-flag.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performRun } from '../perform-run.js';
 import type { Session } from '../session.js';
@@ -56,7 +57,6 @@ interface RunFlags extends LoadFlags {
   readonly seed?: number;
   readonly turnOff?: string;
   readonly results: string;
-  readonly verbose?: boolean;
 }
 
 /** `assay run <system>`: one run, from its options to a verdict and a report. */
@@ -139,12 +139,11 @@ export function addRunCommand(program: Command, session: Session): void {
       'turn off newer defaults, to repeat a run of an older Assay version; `assay replay` prints the names to pass',
     )
     .addOption(resultsFlag())
-    .option('--verbose', 'also print the summary of every check')
+    .addOption(verboseFlag('run'))
     .option('--json', "print the run's record as JSON")
     .addHelpOption(new Option('-h, --help', 'show this help'))
     .addHelpText('after', `\n${DURATION_HELP}\n\`assay list nemeses\` and \`assay list workloads\` show their options.`)
     .action(async (systemName: string, flags: RunFlags) => {
-      session.verbose = flags.verbose === true;
       const catalogue = await loadPlugins(session);
       const given = runOptions(systemName, flags, command, catalogue);
       const store = new ResultsStore(flags.results);

@@ -44,6 +44,7 @@ import { planRun } from '../../run/plan/plan-run.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
+import { verboseFlag } from '../flags/verbose-flag.js';
 import { loadPlugins } from '../load-plugins.js';
 import { withGivenOptions } from '../load-replay.js';
 import { printRun } from '../output/print-run.js';
@@ -79,6 +80,7 @@ export function addShrinkCommand(program: Command, session: Session): void {
       }),
     )
     .addOption(resultsFlag())
+    .addOption(verboseFlag('run'))
     .option('--json', "print the smallest run's record and the shrinking steps as JSON")
     .action(async (name: string, flags: ShrinkFlags, command: Command) => {
       const store = new ResultsStore(flags.results);

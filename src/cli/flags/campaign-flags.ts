@@ -6,6 +6,7 @@ import { seedFlag } from './load-flags.js';
 import { parsePluginSpec, parseWorkloads } from './parse-plugins.js';
 import { resultsFlag } from './results-flag.js';
 import { badValueError, durationFlag, integerFlag } from './typed-flags.js';
+import { verboseFlag } from './verbose-flag.js';
 
 export interface CampaignFlags {
   readonly budget?: number;
@@ -19,7 +20,6 @@ export interface CampaignFlags {
   readonly changedSince?: string;
   readonly bugs?: string;
   readonly results: string;
-  readonly verbose?: boolean;
 }
 
 /**
@@ -53,7 +53,7 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
     .optionsGroup('Results:')
     .addOption(seedFlag())
     .addOption(resultsFlag())
-    .addOption(verboseFlag())
+    .addOption(verboseFlag('campaign'))
     .option('--json', `print the ${noun}'s record as JSON`)
     .addHelpOption(new Option('-h, --help', 'show this help'));
 }
@@ -72,14 +72,6 @@ export function workloadsFlag(): Option {
     '--workload <names>',
     'use these workloads in every run, such as register:keys=3,watch (default: all workloads that the system can run; lin-kv for a Maelstrom node)',
   ).argParser(parseWorkloads);
-}
-
-/** `--verbose` of a command that prints a campaign. */
-export function verboseFlag(): Option {
-  return new Option(
-    '--verbose',
-    'also print every property, what was excused, coverage, where the time went, everything that was not tested, and more commands',
-  );
 }
 
 /** `--known` of a certification or a search. */

@@ -4,6 +4,7 @@ import { TOPOLOGIES } from '../../systems/maelstrom/topology.js';
 import { checkBudgetFlag, seedFlag } from '../flags/load-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { badValueError, choiceFlag, durationFlag, integerFlag, rateFlag } from '../flags/typed-flags.js';
+import { verboseFlag } from '../flags/verbose-flag.js';
 import type { Session } from '../session.js';
 
 /** The flags of `assay maelstrom test`. Times are in milliseconds. */
@@ -171,6 +172,7 @@ function flagGroups(): Record<string, Option[]> {
       checkBudgetFlag(),
       seedFlag(),
       resultsFlag(),
+      verboseFlag('run'),
       new Option('--json', 'print the record of the last run as JSON'),
     ],
   };

@@ -36,3 +36,18 @@ it.each(COMMANDS)('the help of $name is short, begins with the common flags, and
     if (command.options.length > 1) expect(/^(.*)\n {2}-/m.exec(help)?.[1]).toBe('Common options:');
   }
 });
+
+it.each(['run', 'report', 'replay', 'shrink', 'maelstrom test'])(
+  '%s prints a run, and so takes --verbose',
+  async (path) => {
+    const program = new Command();
+    for (const { load } of COMMANDS) (await load())(program, {} as Session);
+    const named = (parent: Command | undefined, word: string) => parent?.commands.find((each) => each.name() === word);
+    expect(
+      path
+        .split(' ')
+        .reduce(named, program)
+        ?.options.map(({ long }) => long),
+    ).toContain('--verbose');
+  },
+);
