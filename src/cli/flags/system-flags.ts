@@ -120,9 +120,13 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
   return words.map((word) => word.replace(/^--[^=]+/, (flag) => parsedAs.get(flag) ?? flag));
 }
 
+/** Flags that the commands which repeat a run got after users could pass them on to a system. Add every new one. */
+const LEFT_TO_SYSTEMS: readonly string[] = ['--verbose'];
+
 /**
  * For a command that repeats a stored run, whose system is not known yet: adds the options of every system that the
- * words may mean. The command's own flags win. The system's option is always also available as `--system-files`.
+ * words may mean. The command's own flags win, except {@link LEFT_TO_SYSTEMS}. The system's option is always also
+ * available as `--system-files`.
  *
  * @returns the words to parse instead of `words`
  */
@@ -137,14 +141,14 @@ export async function addFlagsOfStoredSystem(
   );
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const given = words.slice(0, end).flatMap((word) => /^--[^=]+/.exec(word) ?? []);
-  const others = given.filter((flag) => flag !== '--help' && !hasOwnFlag(command, flag));
+  const others = given.filter((flag) => flag !== '--help' && !isWonByCommand(command, flag));
   if (others.length === 0) return words;
   const described = new Map<string, Map<string, OptionDescription>>();
   for (const system of (await loadCatalogue(folder)).systems.values()) {
     for (const option of describeOptions(system.options))
       described.set(option.name, (described.get(option.name) ?? new Map()).set(system.name, option));
   }
-  const parsedAs = new Map<string, string | undefined>();
+  const parsedAs = new Map<string, string | undefined>(LEFT_TO_SYSTEMS.map((flag) => [prefixed(flag), flag]));
   for (const written of others) {
     const meant = (prefix: string) => [...described].find(([name]) => written === `--${prefix}${flagName(name)}`);
     const [name, descriptions] = meant('') ?? meant(SYSTEM_FLAG_PREFIX) ?? [];
@@ -160,12 +164,12 @@ export async function addFlagsOfStoredSystem(
 /** The system's options as such a command takes them. */
 export function flagsOfStoredSystem(command: Command, options: Readonly<Record<string, string>>): string[] {
   return systemFlags(options).map((flag) =>
-    flag.replace(/^--(\S+)/, (name, bare) => (hasOwnFlag(command, name) ? `--${SYSTEM_FLAG_PREFIX}${bare}` : name)),
+    flag.replace(/^--(\S+)/, (name, bare) => (isWonByCommand(command, name) ? `--${SYSTEM_FLAG_PREFIX}${bare}` : name)),
   );
 }
 
-function hasOwnFlag(command: Command, flag: string): boolean {
-  return command.options.some(({ long }) => long === flag);
+function isWonByCommand(command: Command, flag: string): boolean {
+  return !LEFT_TO_SYSTEMS.includes(flag) && command.options.some(({ long }) => long === flag);
 }
 
 interface DescribedSystem {

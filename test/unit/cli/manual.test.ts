@@ -161,6 +161,7 @@ describe('the manual', () => {
       '--help',
       '--version',
       '--assay-budget',
+      '--assay-verbose',
       '--system-files',
       '--no',
     ]);

@@ -179,7 +179,7 @@ describe('the help of a command', () => {
   });
 });
 
-it("a user's switch needs no value in a replay, although a built-in option of that name does", async () => {
+function projectWithSwitch(name: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'assay-flags-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'systems'));
@@ -187,8 +187,23 @@ it("a user's switch needs no value in a replay, although a built-in option of th
     join(folder, 'systems', 'mine.mjs'),
     `import { flag, z } from 'assay/plugin';
     import { raft } from 'assay/systems';
-    export default { ...raft, name: 'mine', options: raft.options.safeExtend({ compose: flag(false) }) };`,
+    export default { ...raft, name: 'mine', options: raft.options.safeExtend({ ${name}: flag(false) }) };`,
   );
+  return folder;
+}
+
+it.each([
+  ['verbose', '--verbose', { 'ofTheSystem:verbose': 'true' }],
+  ['verbose', '--assay-verbose', { verbose: true }],
+  ['other', '--verbose', { verbose: true }],
+])("beside a user's option %s, %s of a replay sets %o", async (option, word, values) => {
+  const command = new Command('replay').option('--verbose').exitOverride();
+  command.parse(await addFlagsOfStoredSystem(command, [word], projectWithSwitch(option)), { from: 'user' });
+  expect(command.opts()).toEqual(values);
+});
+
+it("a user's switch needs no value in a replay, although a built-in option of that name does", async () => {
+  const folder = projectWithSwitch('compose');
   const command = new Command('replay').exitOverride();
   command.parse(await addFlagsOfStoredSystem(command, ['--compose'], folder), { from: 'user' });
   expect(Object.values(command.opts())).toEqual(['true']);
