@@ -1,9 +1,11 @@
 import { relative } from 'node:path';
 import { AsyncErrorOwner } from '../backends/stray-errors.js';
 import { installVirtualTimers } from '../backends/virtual-timers.js';
+import { withoutBlankStatus } from '../core/contracts/adapter/blank-fields.js';
 import { misplacedFields } from '../core/contracts/adapter/complete-system.js';
 import { ADAPTER_FUNCTIONS, withSharedPreparation } from '../core/contracts/adapter/share-prepared.js';
 import type { CheckResult } from '../core/contracts/checker.js';
+import { runHas } from '../core/contracts/revisions.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { getOrAdd } from '../core/kernel/maps.js';
@@ -108,9 +110,10 @@ export class PluginErrorWatch {
       return this.watch(plugin, { kind, title, source: file ? `${title} (${relative('', file)})` : title }, '', adapt);
     };
     const parts = partsOf(plan.workload);
+    const system = withSharedPreparation(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn)));
     return {
       ...plan,
-      system: withSharedPreparation(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
+      system: isUsersPlugin(plan.system) && runHas(plan.options, 'dropsBlanks') ? withoutBlankStatus(system) : system,
       workload:
         parts.length > 1
           ? combinedWorkload(parts, (part) => watch('workload', part))

@@ -27,16 +27,10 @@ function describeAnswer({ up, role, leader, term }: NodeStatus): string {
   if (!up) return 'no answer';
   const facts = [
     role ?? 'no role',
-    ...(role === 'leader' && leader === undefined ? [] : [describeLeader(leader)]),
+    ...(role === 'leader' && !leader ? [] : [leader ? `names ${leader}` : 'names no leader']),
     ...(term === undefined ? [] : [`term ${term}`]),
   ];
   return facts.join(', ');
-}
-
-/** An empty name counts as a name, so it can keep the nodes from agreeing. */
-function describeLeader(leader: NodeId | undefined): string {
-  if (leader === '') return 'names "" (leave `leader` out if the node knows none)';
-  return leader === undefined ? 'names no leader' : `names ${leader}`;
 }
 
 /** Whether the start of a cluster includes its first election. A client program can tell of that only after the start. */

@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { withoutBlanks } from '../../core/contracts/adapter/blank-fields.js';
 import type { ProgramAdminCalls } from '../../core/contracts/adapter/program-answers.js';
 import type { NodeStatus, Operation, Outcome, Value } from '../../core/history/events.js';
 import { asJson } from '../../core/kernel/as-json.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { isObject } from '../../core/kernel/is-object.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { MembershipReply } from '../../core/ports/membership.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
@@ -117,12 +117,6 @@ export class ProgramAdminClient implements ProgramAdminCalls {
       [...this.addresses].find(([id, address]) => [id, hostOf(address)].includes(hostOf(name))) ?? [];
     return node;
   }
-}
-
-/** Typed languages write null or an empty text for what they do not know. */
-function withoutBlanks(value: Value | undefined): unknown {
-  if (!isObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).filter(([, each]) => each !== null && each !== ''));
 }
 
 function whyUnfit(value: Value | undefined, schema: z.ZodType): string | undefined {

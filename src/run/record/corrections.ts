@@ -56,6 +56,7 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
     checks.some(({ reason }) => reason === 'node-not-back' || reason === 'probe-failed'),
   // It changes only the last phase, which is no part of the events that a replay compares.
   awaitsCommits: () => false,
+  dropsBlanks: ({ options, facts }) => isUsersSystem(options) && isHashOfGuests(facts.programHash),
 };
 
 /**

@@ -25,8 +25,8 @@ describe('a cluster that starts', () => {
     ).toBeUndefined();
   });
 
-  it('is described with the way out if `leader` is empty', () => {
-    expect(describeAnswers(statuses({ leader: '' }))).toMatch(/^n1: no role, names "" \(leave `leader` out/);
+  it('is described as naming no leader if `leader` is empty', () => {
+    expect(describeAnswers(statuses({ leader: '' }))).toBe('n1: no role, names no leader');
   });
 
   it('is described by what each node answered', () => {

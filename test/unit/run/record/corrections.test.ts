@@ -69,6 +69,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     24: ['stopSignals'],
     25: ['confirmsDigests', 'finalRefusals'],
     27: ['awaitsCommits'],
+    29: ['dropsBlanks'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
