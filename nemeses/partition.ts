@@ -25,6 +25,7 @@ const ALL_SHAPES = [
   'funnel',
   'one-way-follower',
   'follower-minority',
+  'leader-or-one',
 ] as const;
 type Shape = (typeof ALL_SHAPES)[number] | 'third';
 
@@ -47,7 +48,7 @@ export default defineNemesis({
     shape: z
       .enum(['any', ...ALL_SHAPES])
       .default('any')
-      .meta({ undrawn: ['funnel', 'one-way-follower', 'follower-minority'] })
+      .meta({ undrawn: ['funnel', 'one-way-follower', 'follower-minority', 'leader-or-one'] })
       .describe('which links to cut; with majorities-ring, each node sees a different majority'),
     mix: z
       .enum(['jepsen'])
@@ -170,6 +171,8 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
         nodes.filter((node) => node !== leader),
       );
     }
+    case 'leader-or-one':
+      return cutLinks(context.leaderless ? 'isolate-one' : 'isolate-leader', context);
     case 'leader-minority': {
       const leader = context.leader();
       if (leader === undefined) return undefined;

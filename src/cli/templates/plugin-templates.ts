@@ -239,12 +239,15 @@ export default defineSystem({
 `;
 }
 
-/** The faults under which a new system is first tried: in words, as `--nemesis` takes them, and as code. */
+/**
+ * The faults under which a new system is first tried: in words, as `--nemesis` takes them, and as code. Once the adapter
+ * reports a leader, a run needs a leader change. So the partition aims at the leader, and outlasts a slow election.
+ */
 export const FIRST_FAULTS = {
   crashes: {
     words: 'the network cuts off single nodes',
-    flag: 'partition:shape=isolate-one',
-    code: "{ name: 'partition', options: { shape: 'isolate-one' } }",
+    flag: 'partition:shape=leader-or-one,duration=10s',
+    code: "{ name: 'partition', options: { shape: 'leader-or-one', duration: '10s' } }",
   },
   traitors: { words: 'a node is a traitor', flag: 'byzantine', code: "{ name: 'byzantine', options: {} }" },
 } as const;
