@@ -7,6 +7,9 @@ import { type RecordedOperation, valueAfter, writtenValue } from './recorded.js'
  */
 const FAILOVER_US = 100_000;
 
+/** Reads that one node answers within this time say no more about a write than the first of them. */
+const MOMENT_US = 1_000_000;
+
 /**
  * Distinguishes a lost write from a stale read. In both cases a read returns an older value. After a stale read, the
  * newer value is still there. A write is lost if no later operation finds it, and the cluster continues from the older
@@ -17,7 +20,7 @@ const FAILOVER_US = 100_000;
  *   that value
  * @returns the acknowledged write of that value, if it is lost. It is not `isCertain` if one stale replica would explain
  *   the rest of the history too. `hidden` if the node that answered the read overwrote the key long after the write,
- *   or if a concurrent write may have replaced the value.
+ *   if a concurrent write may have replaced the value, or if the history ends before a lagging replica could catch up.
  */
 export function lostWrite(
   all: readonly RecordedOperation[],
@@ -62,9 +65,26 @@ export function lostWrite(
   // Writes of 1 and 2 overlap, and reads return 1 and then 2. If 2 was written last, only the first read is wrong.
   // But a compare-and-set that found the older value cannot have come before the write of that value.
   const mayBeReplaced = foundBy(write) !== older && (originOf(updates, older, read)?.return ?? -Infinity) >= write.call;
-  if (newer !== write && mayBeReplaced) return 'hidden';
+  if (mayBeReplaced && (newer !== write || olderUs >= write.call)) return 'hidden';
+  const holders = [...missed, ...all.filter((each) => each.call > olderUs && newest.has(foundBy(each)))];
+  const isLag = (wasSeen && read.node !== write.node) || wasJustHeldElsewhere(holders, read);
+  if (!isBuiltOn && isLag && endsAtOnce(all, read)) return 'hidden';
   const isOneReplica = read.node !== write.node && later.every(({ node }) => node === read.node);
   return { write, isCertain: isBuiltOn || (last !== read && !isOneReplica) };
+}
+
+/** Whether another node had the newer value so shortly before `read` that no failover fits between them. */
+export function wasJustHeldElsewhere(holders: readonly RecordedOperation[], read: RecordedOperation): boolean {
+  return holders.some(
+    ({ node, return: endUs }) => node !== read.node && endUs !== undefined && read.call - endUs < FAILOVER_US,
+  );
+}
+
+/** Whether all that follows `read` is a moment of reads at its own node, as in a run that ends at its violation. */
+export function endsAtOnce(all: readonly RecordedOperation[], read: RecordedOperation): boolean {
+  return all
+    .filter((each) => each.return !== undefined && each.call > read.call)
+    .every(({ input, node, call }) => input.f === 'read' && node === read.node && call - read.call < MOMENT_US);
 }
 
 /** The plain write from which compare-and-sets have led to the value that `read` returned. */

@@ -1,7 +1,7 @@
 import { showTime } from '../../../core/kernel/units.js';
 import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
-import { isMissingFromLaterReads, lostWrite } from './lost-writes.js';
+import { endsAtOnce, isMissingFromLaterReads, lostWrite, wasJustHeldElsewhere } from './lost-writes.js';
 import { deleteSeenBy, type RecordedOperation, valueAfter, writtenValue } from './recorded.js';
 
 /** What is known about a key that is not linearizable. */
@@ -51,6 +51,9 @@ export function classify(context: ViolationContext, violating: RecordedOperation
 
 const UNEXPLAINED = ', which no order of the operations explains';
 
+/** Stored bugs and known failures may have such a stale read as a lost write. */
+const ONCE_CALLED_LOST = { kind: 'stale-read', formerKind: 'lost-write' } as const;
+
 const endOf = (operation: RecordedOperation) => operation.return ?? operation.call;
 
 export function describeClient({ process }: RecordedOperation): string {
@@ -66,10 +69,12 @@ function registerRead(context: ViolationContext, read: RecordedOperation, value:
   const held = showValue(valueAfter(newer));
   const since = showTime(newer.return ?? newer.call);
   const lost = lostWrite(context.all, context.initial, newer, read);
-  const stale = { kind: 'stale-read', ...(lost === 'hidden' && { formerKind: 'lost-write' }) };
+  // The streaming check keeps few operations after a violation, and one of the others may find the write.
+  const isLost = typeof lost === 'object' && (lost.isCertain || context.complete);
+  const stale = lost ? ONCE_CALLED_LOST : { kind: 'stale-read' };
   const isDeleted = valueAfter(newer) === null;
   const done = isDeleted ? `${context.key} had been deleted` : `${held} had been written and acknowledged`;
-  if (lost && lost !== 'hidden') {
+  if (isLost) {
     const { write, isCertain } = lost;
     const ofWrite = isCertain ? ': that write is lost' : ', and no later operation finds it';
     const fate = isDeleted ? ': the deleted key is back' : ofWrite;
@@ -191,6 +196,8 @@ function listRead(context: ViolationContext, read: RecordedOperation, found: Lis
     const unwritten = whyNeverHeld({ ...context, initial: Number.NaN }, read, value);
     if (unwritten) return { ...unwritten, observed };
   }
+  const isLagBehind = (holder: RecordedOperation) =>
+    wasJustHeldElsewhere([holder], read) && endsAtOnce(context.all, read);
   const longer = context.forced.find(
     (other) => other !== read && Array.isArray(other.output) && !isPrefix(other.output as ListOutput, found),
   );
@@ -199,9 +206,9 @@ function listRead(context: ViolationContext, read: RecordedOperation, found: Lis
     const because = `, but ${describeClient(longer)} had read ${showList(before)}`;
     if (isPrefix(found, before)) {
       const gone = before[found.length] as Scalar;
-      return isMissingFromLaterReads(context.all, gone, read)
-        ? { kind: 'lost-write', observed, because: `${because}, and no later read returns ${showValue(gone)}` }
-        : { kind: 'stale-read', observed, because };
+      if (!isMissingFromLaterReads(context.all, gone, read)) return { kind: 'stale-read', observed, because };
+      if (isLagBehind(longer)) return { ...ONCE_CALLED_LOST, observed, because };
+      return { kind: 'lost-write', observed, because: `${because}, and no later read returns ${showValue(gone)}` };
     }
     const kind = before.every((value) => present.has(value)) ? 'reordered-appends' : 'lost-write';
     return { kind, observed, because };
@@ -212,11 +219,9 @@ function listRead(context: ViolationContext, read: RecordedOperation, found: Lis
     const seen = context.all.some(({ output }) => Array.isArray(output) && output.includes(value as Scalar));
     const when = showTime(missing.return ?? missing.call);
     const because = `, without ${showValue(value)}, which had been appended and acknowledged at ${when}`;
-    return {
-      kind: seen && !isMissingFromLaterReads(context.all, value as Scalar, read) ? 'stale-read' : 'lost-write',
-      observed,
-      because,
-    };
+    if (seen && !isMissingFromLaterReads(context.all, value as Scalar, read))
+      return { kind: 'stale-read', observed, because };
+    return { ...(isLagBehind(missing) ? ONCE_CALLED_LOST : { kind: 'lost-write' }), observed, because };
   }
   return { kind: 'reordered-appends', observed, because: ', which is not the order of the appends' };
 }

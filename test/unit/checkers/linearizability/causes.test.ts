@@ -11,8 +11,12 @@ import { setAsideKnownFailures } from '../../../../src/results/verdict/known-fin
  */
 type Done = readonly [atMs: number, node: string, f: string, value: Value, key?: string, tookMs?: number];
 
-function check(history: readonly Done[], model: 'cas-register' | 'append-list' = 'cas-register'): CheckResult {
-  const checker = linearizability({ model });
+function check(
+  history: readonly Done[],
+  model: 'cas-register' | 'append-list' = 'cas-register',
+  more = {},
+): CheckResult {
+  const checker = linearizability({ model, ...more });
   const events = history.flatMap(([atMs, node, f, value, key = 'k1', tookMs = 0.5], process) => {
     const isRead = f === 'read';
     return [
@@ -99,6 +103,58 @@ describe('a read of an older value', () => {
     expect(kindOf(...before, [30, 'n2', 'read', 1], [40, 'n2', 'write', 3], [50, 'n2', 'read', 3])).toBe('stale-read');
     expect(kindOf(...before, [5000, 'n2', 'read', 1])).toBe('stale-read');
     expect(kindOf(...before.slice(0, 2), [30, 'n2', 'read', 1])).toBe('stale-read');
+  });
+
+  const ONCE_LOST = { kind: 'stale-read', formerKind: 'lost-write' };
+
+  it('is stale if a replica gave the newer value too early, so that the write was only replaced', () => {
+    const { anomalies } = check([
+      [0, 'n1', 'write', 1, 'k1', 10],
+      [2, 'n1', 'write', 2, 'k1', 10],
+      [20, 'n2', 'read', 1, 'k1', 2],
+      [21, 'n1', 'read', 2, 'k1', 2],
+      [30, 'n1', 'cas', [2, 3]],
+    ]);
+    expect(anomalies[0]).toMatchObject(ONCE_LOST);
+  });
+
+  it('is stale if the history ends before the replica could catch up, however often that replica answers', () => {
+    const again: Done[] = [
+      [500, 'n2', 'read', 1],
+      [600, 'n2', 'read', 1],
+    ];
+    expect(check([...before, ...again]).anomalies[0]).toMatchObject(ONCE_LOST);
+    expect(kindOf(...before.slice(0, 2), ...again)).toBe('lost-write');
+    expect(kindOf(...before, [500, 'n1', 'read', 1], [600, 'n1', 'read', 1])).toBe('lost-write');
+  });
+
+  it('is stale if the history ends while another node has just served a newer value', () => {
+    const after = (readMs: number) =>
+      check([
+        [0, 'n1', 'write', 1],
+        [1000, 'n1', 'write', 2],
+        [readMs, 'n2', 'read', null],
+      ]).anomalies[0];
+    expect(after(1020)).toMatchObject({ kind: 'stale-read' });
+    expect(after(2000)).toMatchObject({ kind: 'lost-write' });
+  });
+
+  it('is not called lost for lack of the later operations that a long history discards', () => {
+    const history: Done[] = [...before.slice(0, 2), [500, 'n2', 'read', 1], [9000, 'n2', 'read', 2]];
+    expect(check(history, 'cas-register', { kept: 1 }).anomalies[0]).toMatchObject({ kind: 'stale-read' });
+  });
+
+  it('of a list is stale if the history ends a moment after the append', () => {
+    const after = (readMs: number) =>
+      check(
+        [
+          [0, 'n1', 'append', 1],
+          [readMs, 'n2', 'read', []],
+        ],
+        'append-list',
+      ).anomalies[0];
+    expect(after(10)).toMatchObject(ONCE_LOST);
+    expect(after(5000)).toMatchObject({ kind: 'lost-write' });
   });
 
   it.each([
