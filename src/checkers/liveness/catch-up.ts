@@ -60,6 +60,8 @@ export class CatchUpChecker implements ProgressRule {
   private leadership = { term: 0, sinceUs: 0 };
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
+  private hasAnswers = false;
+  private hasIndexes = false;
 
   /**
    * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
@@ -115,11 +117,12 @@ export class CatchUpChecker implements ProgressRule {
 
   conclude(): CheckResult {
     const { name: checker, goal } = this;
-    if (this.reportsCounter()) return notJudged(checker, "the adapter's `commitIndex` restarts with each term");
+    if (this.reportsCounter()) return notTestable("the adapter's `commitIndex` restarts with each term");
     const lasting = [...this.outsiders, ...this.overdue().map((laggard) => this.anomalyOf(laggard))];
     const anomalies = lasting.length > 0 ? lasting : this.foundUnderLoad();
     const [first] = anomalies;
     if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
+    if (this.hasAnswers && !this.hasIndexes) return notTestable("the nodes' status has no `commitIndex`");
     const reason = this.whyNotJudged();
     if (goal === undefined || reason !== undefined) return notJudged(checker, reason ?? 'the run ended too early');
     const honest = this.health.traitors.size > 0 ? 'honest ' : '';
@@ -156,6 +159,8 @@ export class CatchUpChecker implements ProgressRule {
   private observeStatus({ node, timeUs, status }: StatusEvent): void {
     const { commitIndex, role, term = 0 } = status;
     this.lastUs = timeUs;
+    this.hasAnswers ||= status.up;
+    this.hasIndexes ||= commitIndex !== undefined;
     if (this.health.traitors.has(node)) return;
     if (status.holdsNoReplica) {
       this.withoutReplica.add(node);
@@ -274,6 +279,11 @@ interface Laggard {
   readonly goal: Goal;
   /** Time without progress since the goal was set. */
   readonly waitedUs: Micros;
+}
+
+/** For a reason that lies in the adapter, so that no other run would be judged either. */
+function notTestable(why: string): CheckResult {
+  return notJudged(CATCH_UP_CHECK, why, { [NOT_TESTED]: why });
 }
 
 function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent): Anomaly {

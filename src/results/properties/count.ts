@@ -83,11 +83,15 @@ function reasonOf({ summary }: Check, { wayOut }: Claim): string {
     .replace(/^(?:Not|Outages were not) (?:checked|judged): /, '')
     .replace(/^that requires.*/s, 'no fault lasted long enough');
   const sentences = told.split(/(?<=\.) (?=[A-Z])/).map((each) => each.replace(/\.$/, ''));
-  const namesRemedy = (text: string) => /--[a-z]|`/.test(text);
   const [first = '', ...others] = sentences;
   const remedy = namesRemedy(first) ? undefined : (others.find(namesRemedy) ?? wayOut);
   const inLowerCase = (text: string) => text.replace(/^(?!Assay)[A-Z](?=[a-z ])/, (letter) => letter.toLowerCase());
   return [first, ...(remedy ? [remedy] : [])].map(inLowerCase).join('; ');
+}
+
+/** Whether a reason names an option or a field that the user can change. */
+function namesRemedy(reason: string): boolean {
+  return /--[a-z]|`/.test(reason);
 }
 
 function countOf(alike: readonly Judgement[], { hasVerdict = true, isKnown }: Standing): PropertyCount {
@@ -145,8 +149,13 @@ function add(sum: PropertyCount, part: PropertyCount): PropertyCount {
     known: sum.known + part.known,
     excused: sum.excused + part.excused,
     ...sumOfExpected([sum, part]),
-    lacks: { ...part.lacks, ...sum.lacks },
+    lacks: { ...part.lacks, ...sum.lacks, ...withRemedies(part.lacks), ...withRemedies(sum.lacks) },
   };
+}
+
+/** Of many runs' reasons, the table shows the first that the user can act on. */
+function withRemedies(lacks: PropertyCount['lacks']): PropertyCount['lacks'] {
+  return Object.fromEntries(Object.entries(lacks).filter(([, reason]) => namesRemedy(reason)));
 }
 
 /** The property that a failure breaks, for a failure of which only the name is known. */

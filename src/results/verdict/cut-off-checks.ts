@@ -1,6 +1,13 @@
 // What the checkers can still say of a run that was cut off.
 import { LIVENESS_CHECKS, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
-import { type Checker, type CheckResult, classOf, isResultOf, notJudged } from '../../core/contracts/checker.js';
+import {
+  type Checker,
+  type CheckResult,
+  classOf,
+  isResultOf,
+  NOT_TESTED,
+  notJudged,
+} from '../../core/contracts/checker.js';
 import type { Wait } from '../../core/contracts/waits.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
@@ -39,7 +46,10 @@ export function needsMissingEnd(check: CheckResult, { cut, checkers = [] }: RunE
   return checkers.some((each) => isResultOf(each, check) && classOf(each) !== 'safety');
 }
 
-export function leftOutResult({ checker, workload, marked }: CheckResult): CheckResult {
+/** The result of a check that needs the missing end. If the end would not have helped, it keeps its own reason. */
+export function leftOutResult(check: CheckResult): CheckResult {
+  const { checker, workload, marked, caveat, facts } = check;
+  if (caveat === 'not-judged' && NOT_TESTED in facts) return check;
   return {
     ...notJudged(checker, 'the run was cut off before its end'),
     ...(workload && { workload }),

@@ -3,6 +3,8 @@ import { CatchUpChecker } from '../../../../src/checkers/liveness/catch-up.js';
 import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
+import { countProperties, sumOfProperties } from '../../../../src/results/properties/count.js';
+import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { rowsOf } from '../../results/properties/rows.js';
 import { leads, phase } from '../events.js';
 
@@ -38,6 +40,32 @@ it('the run waits for a node that is behind, until it has caught up', () => {
 it('the run does not wait once the nodes are no longer asked', () => {
   expect(watch(...BEHIND).isWaiting(5e6)).toBe(true);
   expect(watch(...BEHIND).isWaiting(12e6)).toBe(false);
+});
+
+describe('the reason why catch-up has no tick', () => {
+  const NO_INDEX = "the nodes' status has no `commitIndex`";
+  const UP = ['n1', 'n2', 'n3'].map((node): RunEvent => ({ kind: 'status', timeUs: 1, node, status: { up: true } }));
+
+  function cutOff(checker: CatchUpChecker) {
+    const cut = { reason: 'violation', events: 3, atUs: 1e6 } as const;
+    return { checks: applyReasons([checker.conclude()], { cut, checkers: [checker] }) };
+  }
+
+  it('is the missing commit index, also in a run that was cut off or left a fault unhealed', () => {
+    const cut = fault(1, 1, 'inject', { kind: 'cut', links: [{ from: 'n1', to: 'n2' }] });
+    for (const run of [cutOff(watch(...UP)), { checks: [watch(...UP, cut, phase(2000, 'final')).conclude()] }])
+      expect(rowsOf(run)['Catch-up']).toBe(`unchecked: not checked: ${NO_INDEX}`);
+  });
+
+  it('is the cut if the nodes report a commit index, or have not answered yet', () => {
+    for (const checker of [watch(...BEHIND), watch()])
+      expect(rowsOf(cutOff(checker))['Catch-up']).toBe('unchecked: not checked: the run was cut off before its end');
+  });
+
+  it('is, among many runs, the one that the user can act on', () => {
+    const runs = [watch(), watch(...UP), watch()].map((checker) => countProperties(cutOff(checker)));
+    expect(sumOfProperties(runs)).toMatchObject([{ name: 'Catch-up', lacks: { unchecked: NO_INDEX } }]);
+  });
 });
 
 it('a node that never reports its commit index is named', () => {
