@@ -31,6 +31,7 @@ import * as options from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
 import { SIMPLER_VALUES } from './simpler-values.js';
 import { isShortToRead } from './size.js';
+import { failingWithoutFaults } from './without-faults.js';
 
 export const SHRINK_BUDGET_MS = { simulated: 30_000, real: 30 * 60_000, waiting: 10 * 60_000 } as const;
 
@@ -196,7 +197,8 @@ export async function shrinkOptions(
  * Returns undefined if even the unshrunk schedule does not reproduce the failure. For child processes, it first falls
  * back to simplifying the run's nemeses.
  *
- * @param isHasty whether a run of test commands is shrunk only as far as a first story needs
+ * @param isHasty whether a first story is enough. A run of test commands is then shrunk only that far, and no other
+ *   operations are tried without faults.
  */
 export async function shrinkSchedule(
   found: FailingRun,
@@ -220,6 +222,9 @@ export async function shrinkSchedule(
     const limited = areGuests
       ? { ...environment, limits: { ...environment.limits, afterLoadUs: afterLoadUsFor(found) } }
       : environment;
+    const calm = isHasty ? undefined : await failingWithoutFaults({ ...found, scheduled: exact }, limited);
+    // Without a story to compare with, because one without faults is simpler even if it is longer.
+    if (calm) return (await shrinkSchedule({ ...calm, record: { ...calm.record, story: undefined } }, given)) ?? calm;
     const simulated = areGuests
       ? await shrinkGuests(
           { ...found, options: { ...found.options, backend }, scheduled: exact },
