@@ -41,6 +41,7 @@ export const BEHAVIOURS = {
   finalRefusals: { revision: 25, what: 'what is recorded of a membership change that a leader kept refusing' },
   awaitsCommits: { revision: 27, what: 'when a new leader at rest is asked for a transfer or a change of members' },
   dropsBlanks: { revision: 29, what: "how an empty or null field of the adapter's status is read" },
+  asksLeader: { revision: 30, what: 'whether the leader at rest gets a request that failed at a follower' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;

@@ -54,8 +54,9 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
   finalRefusals: ({ counts, checks }) =>
     'remove-member' in counts.faults &&
     checks.some(({ reason }) => reason === 'node-not-back' || reason === 'probe-failed'),
-  // It changes only the last phase, which is no part of the events that a replay compares.
+  // These change only the last phase, which is no part of the events that a replay compares.
   awaitsCommits: () => false,
+  asksLeader: () => false,
   dropsBlanks: ({ options, facts }) => isUsersSystem(options) && isHashOfGuests(facts.programHash),
 };
 

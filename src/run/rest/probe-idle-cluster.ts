@@ -26,6 +26,8 @@ export interface IdleProbeContext {
   readonly electionMs: number;
   /** Whether a new leader gets the time to commit before it is asked for a transfer or a change. */
   readonly awaitsCommits: boolean;
+  /** Whether the leader gets the requests that a follower has answered with an error. */
+  readonly asksLeader: boolean;
   /** The run's final reads. */
   readonly reads: readonly Operation[];
   /** Some operations of the run. */
@@ -110,8 +112,10 @@ class Examination {
   }
 
   private async loneOperations({ leader }: LeaderAgreement): Promise<void> {
-    const { observed, operations, reads } = this.context;
-    await this.perform([...operations, ...reads.slice(-2)]);
+    const { observed, operations, reads, asksLeader } = this.context;
+    const all = [...operations, ...reads.slice(-2)];
+    await this.perform(all);
+    if (asksLeader && (this.judge.refusingNode ?? leader) !== leader) await this.perform(all, leader);
     await observed.poll([leader]);
   }
 

@@ -52,8 +52,14 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   // A traitor need not answer a lone request, nor hand over its leadership.
   const isHonest = liveness.health.copied.size === 0;
   if (electionMs !== undefined && reportsLeader(plan) && settled && hasConverged && isHonest) {
-    const timing = { electionMs, awaitsCommits: runHas(options, 'awaitsCommits') };
-    await probeIdleCluster(loneRequests, { ...common, ...timing, reads, operations: clients.firstOperations });
+    const behaviours = { awaitsCommits: runHas(options, 'awaitsCommits'), asksLeader: runHas(options, 'asksLeader') };
+    await probeIdleCluster(loneRequests, {
+      ...common,
+      ...behaviours,
+      electionMs,
+      reads,
+      operations: clients.firstOperations,
+    });
   }
   record({ kind: 'rested' });
 }

@@ -48,6 +48,46 @@ describe('a correct cluster whose adapter declares only electionMs', () => {
     expect((await runOf({ ...system, guessesRoles: () => true }, { rate: 20 })).verdict).toBe('valid');
   });
 
+  describe('and reports an error as an unknown outcome', () => {
+    const { transferLeadership: _a, changeMembership: _b, ...plain } = declaringOneTime;
+
+    /** After the load, a request gets an error from a follower, and the leader's answer only if it `serves`. */
+    function refusing(serves: boolean): System {
+      let leader = '';
+      const system = reporting(plain, (status, node) => {
+        if (status.role === 'leader') leader = node;
+        return status;
+      });
+      const client: System['client'] = (context) => {
+        const real = plain.client(context);
+        const isAtRest = context.clock.nowUs() > 4e6;
+        return {
+          async invoke(...asked) {
+            const node = context.home ?? (leader === 'n1' ? 'n2' : 'n1');
+            const isRefused = isAtRest && asked[0].f !== 'read' && (node !== leader || !serves);
+            return isRefused ? { type: 'info', error: 'status 500', node } : await real.invoke(...asked);
+          },
+        };
+      };
+      return { ...system, client };
+    }
+    const options = { rate: 20, timeLimitMs: 2000 };
+    const UNANSWERED = { checker: 'at-rest', rule: 'unanswered-request' };
+
+    it('gets only a warning if the leader serves what a follower refuses', async () => {
+      const record = await runOf(refusing(true), options);
+      expect([record.verdict, checkOf(record, 'at-rest')], record.narrative.join(' ')).toMatchObject([
+        'valid',
+        { caveat: 'warning', summary: expect.stringMatching(/status 500.*'elsewhere'/) },
+      ]);
+    });
+
+    it('is invalid if the leader refuses too, or if every node must answer', async () => {
+      for (const system of [refusing(false), { ...refusing(true), atRestMs: () => 1000 }])
+        expect(firstFailureOf(await runOf(system, options))).toEqual(UNANSWERED);
+    });
+  });
+
   it('gets only a warning if followers ignore a client, which then finds the leader', async () => {
     const { transferLeadership: _a, changeMembership: _b, ...plain } = declaringOneTime;
     const system = dropping(plain, 0, (_, effect) => effect.kind === 'reply' && effect.response.type === 'redirect');

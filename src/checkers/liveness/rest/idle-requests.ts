@@ -46,6 +46,8 @@ interface Try {
   readonly requests: string[];
   unanswered?: IdleRequestProblem;
   found?: IdleRequestProblem | undefined;
+  /** The node whose error has failed the try, if the leader may still serve the client in its place. */
+  refusal?: { readonly node: NodeId; readonly error: string } | undefined;
 }
 
 /**
@@ -59,6 +61,8 @@ export class IdleRequestChecker {
   readonly passed = new Set<QuietPeriodTest>();
   /** Nodes that did not answer, while enough others served the client. */
   private readonly silent = new Set<NodeId>();
+  /** The latest refusal after which the leader was asked. */
+  private refusal: Try['refusal'];
 
   constructor(
     private readonly statuses: LatestStatuses,
@@ -84,7 +88,16 @@ export class IdleRequestChecker {
     return this.problems.length >= FAILED_TRIES_LIMIT;
   }
 
+  /** The node that has failed the try in progress with an error, unless every node must serve. */
+  get refusingNode(): NodeId | undefined {
+    return this.current?.unanswered ? undefined : this.current?.refusal?.node;
+  }
+
   get warning(): string | undefined {
+    if (this.refusal) {
+      const { node, error } = this.refusal;
+      return `a request had an unknown outcome at the follower ${node} (${error}), but the leader served it; if followers refuse such requests, let the adapter return 'elsewhere'`;
+    }
     if (this.silent.size === 0) return undefined;
     return `${enumerated([...this.silent])} did not answer the only active client, but the other nodes served that client`;
   }
@@ -98,7 +111,7 @@ export class IdleRequestChecker {
   }
 
   private observeInTry(current: Try, event: QuiescenceEvent): void {
-    if (event.kind === 'asked') current.found ??= wrongAnswer(current, event);
+    if (event.kind === 'asked') this.observeAnswer(current, event);
     else if (event.kind === 'request' && !this.isFailing) current.requests.push(`${event.node} to ${event.what}`);
     else if (event.kind === 'transfer' && current.exam !== 'changes') current.transfer = event;
     else if (event.kind === 'change' && !event.reply.confirmed)
@@ -111,6 +124,20 @@ export class IdleRequestChecker {
       if (!problem) this.passed.add(current.exam);
       this.current = undefined;
     }
+  }
+
+  /** An adapter may report a follower's refusal as an unknown outcome. If the leader is asked next, its answer decides. */
+  private observeAnswer(current: Try, asked: LoneRequest): void {
+    const { answer, home } = asked;
+    if (current.refusal && home !== undefined) {
+      this.refusal = current.refusal;
+      current.refusal = undefined;
+      current.found = undefined;
+    }
+    const mayBeRefused = current.exam === 'operations' && home === undefined && !this.options.promisesEachAnswer;
+    if (mayBeRefused && !current.found && answer.type === 'info' && answer.node !== undefined)
+      current.refusal = { node: answer.node, error: answer.error };
+    current.found ??= wrongAnswer(current, asked);
   }
 
   private problemAtEnd({ exam, leader, term, transfer }: Try): IdleRequestProblem | undefined {

@@ -70,6 +70,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     25: ['confirmsDigests', 'finalRefusals'],
     27: ['awaitsCommits'],
     29: ['dropsBlanks'],
+    30: ['asksLeader'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
