@@ -8,6 +8,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { nodesOf } from '../../core/ports/faults.js';
 import type { PausedEntry } from '../../core/ports/functions.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
 import type { SurvivingLeader } from '../audit/successors.js';
@@ -38,6 +39,8 @@ interface ScenarioContext {
   readonly awaitsVerdict?: () => boolean;
   /** Whether the faults in force leave a quorum that should serve. */
   readonly expectsService?: () => boolean;
+  /** How many nodes the cluster needs in order to serve. Undefined unless its adapter says so. */
+  readonly quorum?: number | undefined;
   /** Whether the load has no updates now. A leader then stands for a cluster that serves. */
   readonly withholdsUpdates?: () => boolean;
   /** Makes the load continue with fresh keys. */
@@ -78,6 +81,8 @@ interface Played {
   readonly waitsForFault: boolean;
   readonly changesMembers: boolean;
   readonly kills: boolean;
+  /** The nodes that do not run until it is healed. */
+  readonly stopped: readonly NodeId[];
   /** For a step with `until=next` or `until=fault`: lets its duration begin. */
   handOver: () => void;
   healed: Promise<void>;
@@ -193,7 +198,7 @@ export class ScenarioPlayer {
         }
         // The first step may choose another node, as a leadership transfer does. The rest of the scenario follows it.
         if (index === 0) victim = onlyNodeOf(episode) ?? victim;
-        const begun = await this.inject(step, episode, victim, previous, random.fork(`pace ${index}`), entered);
+        const begun = await this.inject(step, episode, victim, played, random.fork(`pace ${index}`), entered);
         if (step.after === 'leader') for (const each of played) each.handOver();
         if (previous?.waitsForFault) previous.handOver();
         played.push(begun);
@@ -311,11 +316,12 @@ export class ScenarioPlayer {
     step: PlannedNemesis,
     episode: Episode,
     victim: NodeId,
-    previous: Played | undefined,
+    earlier: readonly Played[],
     pace: Random,
     entered: PausedEntry | undefined,
   ): Promise<Played> {
-    const { electionsMs, probing } = this.context;
+    const { nodes, quorum = 0, electionsMs, probing } = this.context;
+    const previous = earlier.at(-1);
     const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);
     const holdUs = usFromMs(faultDurationMsOf(step, episode, pace));
     const played: Played = {
@@ -325,16 +331,19 @@ export class ScenarioPlayer {
       waitsForFault: step.until === 'fault',
       changesMembers: step.kinds.includes('remove-member'),
       kills: step.kinds.every((kind) => hasTrait(kind, 'kills')),
+      stopped: episode.faults.flatMap((fault) => (hasTrait(fault.kind, 'stops') ? nodesOf(fault) : [])),
       handOver: () => {},
       healed: Promise.resolve(),
     };
+    const down = earlier.flatMap(({ waitsForEnd, mayEnd, stopped }) => (waitsForEnd && !mayEnd ? stopped : []));
+    const lacksQuorum = down.length > 0 && nodes.length - new Set([...down, ...played.stopped]).size < quorum;
     const handedOver = new Promise<void>((resolve) => {
       played.handOver = resolve;
     });
     return new Promise((injected, failed) => {
       const hold = async (): Promise<void> => {
         injected(played);
-        if (step.until === 'served') await this.untilServed(victim);
+        if (step.until === 'served') await this.untilServed(victim, lacksQuorum);
         if (step.until === 'previous' && !previous?.waitsForEnd)
           await this.until(() => previous?.isReleased !== false || played.mayEnd);
         if (step.until === 'next') await handedOver;
@@ -352,8 +361,10 @@ export class ScenarioPlayer {
   /**
    * Waits for a successful update that is invoked from now on, at a node other than `without`. An update at
    * `without` counts too once another node leads, because clients may never leave a node that still serves them.
+   *
+   * @param lacksQuorum whether the step's own fault and those with `until=end` leave too few nodes to end this wait
    */
-  private untilServed(without?: NodeId): Promise<boolean> {
+  private untilServed(without?: NodeId, lacksQuorum = false): Promise<boolean> {
     const { clock, electionsMs, recoveryMs, probing } = this.context;
     const { injector } = this;
     const fromUs = clock.nowUs();
@@ -368,7 +379,8 @@ export class ScenarioPlayer {
     const isChanging = () =>
       injector.isChangingMembers ||
       (injector.faults.some(({ fault }) => fault.kind === 'remove-member') && !isJudged());
-    const isBlocked = () => without !== undefined && clock.nowUs() - fromUs > usFromMs(electionsMs) && isChanging();
+    const isBlocked = () =>
+      without !== undefined && clock.nowUs() - fromUs > usFromMs(electionsMs) && (lacksQuorum || isChanging());
     // Faults may rightly keep a cluster from serving. An episode would spend most of its time on waiting for that.
     const isBrief = without !== undefined && probing !== undefined;
     const limitMs = isBrief ? Math.min(recoveryMs, LEADER_PATIENCE * electionsMs) : recoveryMs;

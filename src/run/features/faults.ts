@@ -100,6 +100,7 @@ function addNemeses(
       startTimeoutMs: plan.options.startTimeoutMs,
       awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
       expectsService: () => liveness.expectsService,
+      quorum: liveness.limits.steadiness || liveness.limits.byzantine ? liveness.limits.quorum : undefined,
       renewKeys: () => run.workload.renewKeys?.(),
       leaders: () => poller.leaders(),
       leaderAmong: (nodes, sinceUs) => poller.leaderAmong(nodes, sinceUs),

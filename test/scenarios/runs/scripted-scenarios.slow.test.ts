@@ -64,6 +64,15 @@ describe('a scripted scenario', () => {
     expect(Math.round((untilUs - fromUs) / 1e6)).toBe(2);
   });
 
+  it('does not wait long for service while its own steps have stopped too many nodes', async () => {
+    const pace = 'interval=1ms,duration=1ms';
+    const steps = `kill:target=one,after=calm,until=end,${pace},kill:target=one,victim=2,after=heal,until=served,${pace}`;
+    const cluster = { system: 'pbft', nodes: 5, timeLimitMs: 3000, operationTimeoutMs: 1000, rate: 10 };
+    const { spans } = await runWith(steps, cluster);
+    const { fromUs = 0, untilUs = 0 } = spans[1] ?? {};
+    expect(Math.round((untilUs - fromUs) / 1e6)).toBe(2);
+  });
+
   it.each(['register', 'set', 'list-append'])(
     'has its own keys of %s, and all are read at the end',
     async (workload) => {
