@@ -36,7 +36,7 @@ import { runEventsObserver } from './observers/run-events.js';
 import { calibrationObserver } from './observers/timing.js';
 import { TrueAssertionsObserver } from './observers/true-assertions.js';
 import { assessRun, failureOccurrencesIn } from './run-assessment.js';
-import { type RunRequest, wasDrawn } from './run-request.js';
+import type { RunRequest } from './run-request.js';
 import { type EarlyViolation, isInterrupted, type RunSummary, summaryOfRun } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
 
@@ -239,7 +239,7 @@ function summaryOf(
         isExcused ? [] : [...failures, ...later.map(({ failure }) => failure)],
       ),
     }),
-    caveats: caveatsOfRun(checks, example, wasDrawn(request)),
+    caveats: caveatsOfRun(checks, example),
     properties:
       isStopped && record.verdict !== 'invalid'
         ? []

@@ -18,7 +18,7 @@ import { countTriggers } from '../../results/verdict/triggers.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import { mayBeBug } from '../../results/verdict/unknowns.js';
 import { occurrencesIn } from './occurrences.js';
-import { type RunRequest, wasDrawn } from './run-request.js';
+import type { RunRequest } from './run-request.js';
 import { isNewVariant } from './variants.js';
 
 type LaterFailure = NonNullable<CampaignRun['later']>[number];
@@ -67,7 +67,7 @@ export function assessRun(record: RunRecord, request: RunRequest, isInterrupted:
     if (keeps.unless.some((each) => isNewVariant(first, each))) return true;
     return occurrences.some(isSample) || all.some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };
-  const isExample = request.excused !== undefined && lacksExample(request.excused, news.checks, wasDrawn(request));
+  const isExample = request.excused !== undefined && lacksExample(request.excused, news.checks);
   return { news, failures, later, placed, occurrences, isExcused, isKept: !isExcused && isWanted(), isExample };
 }
 

@@ -88,8 +88,3 @@ export interface RunRequest {
   /** Whether the run measures the cluster. With `situations`, its first episodes then give a calibration. Default: false. */
   readonly measures?: boolean | undefined;
 }
-
-/** Whether a search planned the run. The runs that a profile lists have no number. */
-export function wasDrawn({ number }: Pick<RunRequest, 'number'>): boolean {
-  return number !== undefined;
-}

@@ -11,12 +11,9 @@ import type { MachineId } from '../../core/ports/programs.js';
 import { ByzantineEffects } from './byzantine-effects.js';
 import { GracefulStopCounter } from './graceful-stops.js';
 import { isHealOfUnfiredFault, RunCounts } from './run-counts.js';
-import { SuccessUnderFaults } from './under-faults.js';
+import { type ServiceNeeds, SuccessUnderFaults } from './under-faults.js';
 
 export const EVIDENCE_CHECK = 'evidence';
-
-/** The fact of a result whose only warning is that the cluster served little. */
-export const HARDLY_SERVED = 'hardlyServed';
 
 /**
  * The nemesis name for a restart by the harness itself. If a node does not come back while other faults are in force,
@@ -67,6 +64,8 @@ export interface EvidenceOptions {
   readonly nodes?: number;
   /** How many nodes it needs to serve. Default: a majority. */
   readonly quorum?: number | undefined;
+  /** Spares a cluster the warnings for what it could not have served. Default: it should serve under any fault. */
+  readonly needs?: ServiceNeeds;
   /** Whether a node that does not come back is only a warning. Default: false. */
   readonly mayStayDown?: boolean | undefined;
   /** The machines that are no nodes. Default: none. */
@@ -90,7 +89,7 @@ const LEAST_SHARE = 0.05;
 
 /**
  * A run gets a warning if at least `least` operations were dropped, and more than `times` times as many as were
- * acknowledged.
+ * acknowledged. Those of a time without a quorum do not count.
  */
 const MANY_DROPPED = { least: 100, times: 20 } as const;
 
@@ -120,7 +119,7 @@ class EvidenceChecker implements Checker {
   readonly reads = 'history';
   readonly class = 'needs-end';
   private readonly counts: RunCounts;
-  private readonly underFaults = new SuccessUnderFaults();
+  private readonly underFaults: SuccessUnderFaults;
   private readonly stops = new GracefulStopCounter();
   private readonly treasons: ByzantineEffects;
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
@@ -138,6 +137,7 @@ class EvidenceChecker implements Checker {
   constructor(private readonly options: EvidenceOptions) {
     this.counts = new RunCounts(options.nodes, options.quorum);
     this.treasons = new ByzantineEffects(this.counts.traitors.timeline.copied);
+    this.underFaults = new SuccessUnderFaults(options.needs, options.dropped);
     this.words = options.words ?? LEADER_WORDS;
   }
 
@@ -150,8 +150,7 @@ class EvidenceChecker implements Checker {
     this.counts.observe(event);
     this.options.load?.observe(event);
     this.treasons.observe(event);
-    // Nobody expects one or two nodes to serve under a fault.
-    if ((this.options.nodes ?? 3) > 2) this.underFaults.observe(event);
+    this.underFaults.observe(event);
     if (event.kind !== 'fault') return;
     this.stops.observe(event);
     const { phase, probe, nemesis } = event;
@@ -186,9 +185,8 @@ class EvidenceChecker implements Checker {
       ...(load ? [load.describe()] : []),
     ].join(', ');
     const found = reasons.length > 0 ? `Inconclusive: ${reasons.join('; ')}.` : `Evidence: ${enough}.`;
-    const hardlyServed = load || reasons.length > 0 ? [] : this.hardlyServed();
     const untested = [
-      ...(load?.warnings ?? hardlyServed),
+      ...(load?.warnings ?? (reasons.length > 0 ? [] : this.hardlyServed())),
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
@@ -208,10 +206,7 @@ class EvidenceChecker implements Checker {
       ...(reasons.length === 0 && untested.length > 0 && { caveat: 'warning' }),
       summary: [found, ...untested].join(' '),
       anomalies: [],
-      facts: {
-        ...this.facts(),
-        ...(hardlyServed.length > 0 && hardlyServed.length === untested.length && { [HARDLY_SERVED]: 1 }),
-      },
+      facts: this.facts(),
     };
   }
 
@@ -360,10 +355,13 @@ class EvidenceChecker implements Checker {
    */
   private hardlyServed(): string[] {
     const { ok } = this.counts;
+    const { nodes = 3, hasScripts } = this.options;
+    const { servedNobody, droppedWithQuorum } = this.underFaults;
     const dropped = this.options.dropped?.() ?? 0;
-    const isSwamped = dropped >= MANY_DROPPED.least && dropped > MANY_DROPPED.times * ok;
+    const isSwamped = droppedWithQuorum >= MANY_DROPPED.least && droppedWithQuorum > MANY_DROPPED.times * ok;
     return [
-      ...(this.underFaults.servedNobody && !this.options.hasScripts
+      // Nobody expects one or two nodes to serve under a fault.
+      ...(servedNobody && nodes > 2 && !hasScripts
         ? ['No operation succeeded between the start of a fault and the moment when Assay began to heal it.']
         : []),
       ...(isSwamped

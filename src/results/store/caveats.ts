@@ -28,7 +28,7 @@ const caveatCountSchema = z.object({
     .string()
     .optional()
     .describe(
-      'The message without numbers, addresses and nodes. Absent for most warnings, for skipped checks, and in the row that sums up the remaining messages.',
+      'The message without numbers, addresses and nodes. Absent for warnings and skipped checks, and in the row that sums up the remaining messages.',
     ),
   times: z.number().int().positive(),
   runs: z

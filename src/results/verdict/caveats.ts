@@ -1,5 +1,4 @@
 // Counts what a verdict leaves out. Runs, campaigns and shards all add up in the same way.
-import { HARDLY_SERVED } from '../../checkers/evidence/evidence.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
@@ -9,17 +8,11 @@ import { expectedEffectOf } from './expected-effects.js';
 import { failureIn, nameOf } from './failure.js';
 import { checkLabelOf } from './marks.js';
 
-type Check = Pick<RunRecord['checks'][number], 'checker' | 'verdict' | 'caveat' | 'summary' | 'marked'> &
-  Partial<Pick<RunRecord['checks'][number], 'facts'>>;
+type Check = Pick<RunRecord['checks'][number], 'checker' | 'verdict' | 'caveat' | 'summary' | 'marked'>;
 type Example = Omit<CaveatCount['example'], 'summary'>;
 
 /** A reason's further messages are counted together, and get no stored run of their own. */
 const MOST = { messages: 20, characters: 200 } as const;
-
-const SERVED_LITTLE = 'the cluster served little';
-
-/** Random faults leave a correct cluster no chance to serve in a few runs of a thousand. */
-const MOST_UNLUCKY_SHARE = 0.05;
 
 /** The marked findings of one run, by reason and message. */
 export function countMarked(checks: readonly Check[], run: Example = { title: '' }): CaveatCount[] {
@@ -46,15 +39,13 @@ function normalised(message: string, nodes: readonly string[]): string {
     .slice(0, MOST.characters);
 }
 
-/** @param isDrawn whether the run's faults were drawn by lot. Only such a run can have served little by bad luck. */
-export function caveatsOfRun(checks: readonly Check[], run: Example, isDrawn = false): Caveats {
+export function caveatsOfRun(checks: readonly Check[], run: Example): Caveats {
   const ofChecks = checks.flatMap((check): CaveatCount[] => {
     const reason = checkLabelOf(check);
     if (reason !== 'warning' && reason !== 'not-judged') return [];
     // A run is not worth keeping for what it did not judge.
     const example = { ...run, summary: check.summary, ...(reason === 'not-judged' && { runId: undefined }) };
-    const message = isDrawn && reason === 'warning' && check.facts?.[HARDLY_SERVED] ? { message: SERVED_LITTLE } : {};
-    return [{ reason, checker: check.checker, ...message, times: 1, runs: 1, example }];
+    return [{ reason, checker: check.checker, times: 1, runs: 1, example }];
   });
   return {
     counts: [...countMarked(checks, run), ...new Map(ofChecks.map((row) => [keyOf(row), row])).values()],
@@ -94,22 +85,9 @@ export function sumOfCaveats(parts: readonly Caveats[]): Caveats {
   return { counts: [...sums.values()], checked: sumByName(parts.map(({ checked }) => checked)) };
 }
 
-/**
- * The counts as they are shown. A few drawn runs in which the cluster served little have tested less than the others, like the
- * few that are inconclusive. Only more of them are a warning about the system or its load.
- */
-export function weighedCounts({ counts, checked }: Caveats): CaveatCount[] {
-  const isUnlucky = ({ reason, message, runs, checker }: CaveatCount): boolean =>
-    reason === 'warning' && message === SERVED_LITTLE && runs <= MOST_UNLUCKY_SHARE * (checked[checker] ?? 0);
-  const weighed = counts.map(
-    (row): CaveatCount => (isUnlucky(row) ? { ...row, reason: 'not-judged', message: undefined } : row),
-  );
-  return [...groupBy(weighed, keyOf).values()].map((alike) => alike.reduce(add));
-}
-
 /** Whether the checks have a marked finding or a warning of which the campaign still needs a stored run. */
-export function lacksExample(counts: readonly CaveatCount[], checks: readonly Check[], isDrawn = false): boolean {
-  return caveatsOfRun(checks, { title: '' }, isDrawn).counts.some((row) => {
+export function lacksExample(counts: readonly CaveatCount[], checks: readonly Check[]): boolean {
+  return caveatsOfRun(checks, { title: '' }).counts.some((row) => {
     if (row.reason === 'not-judged') return false;
     const sum = counts.find((each) => keyOf(each) === keyOf(row));
     return sum ? sum.example.runId === undefined : hasRoom(counts, row);

@@ -3,7 +3,7 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import type { CaveatCount, Caveats, ExpectedEffect } from '../store/caveats.js';
 import type { RunRecord } from '../store/run-record.js';
-import { countMarked, sumOfCaveats, weighedCounts } from '../verdict/caveats.js';
+import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
 import { EXCUSE_RULES, type VerdictEffect } from '../verdict/reasons.js';
 
 const EFFECT_WORDS: Readonly<Record<VerdictEffect, string>> = {
@@ -50,8 +50,10 @@ export function describeMarked(check: RunRecord['checks'][number]): string[] {
  * The rows in the order in which they are shown, each kind with the most frequent first: the findings to review
  * (`marked`), warnings, what was not judged, and the expected effects of faults.
  */
-export function caveatRows(caveats: Caveats): Record<'marked' | 'warnings' | 'unjudged' | 'expected', CaveatCount[]> {
-  const sorted = weighedCounts(caveats).toSorted((left, right) => right.times - left.times);
+export function caveatRows({
+  counts,
+}: Caveats): Record<'marked' | 'warnings' | 'unjudged' | 'expected', CaveatCount[]> {
+  const sorted = counts.toSorted((left, right) => right.times - left.times);
   const byReason = groupBy(
     sorted.filter(({ expected }) => !expected),
     ({ reason }) => reason,

@@ -78,6 +78,7 @@ export function createWorkloadAndCheckers(
       hasScripts,
       nodes: options.nodes,
       quorum: quorumForCounts(plan),
+      needs: { ...liveness.limits, nodes: nodeIdsOfRun(options) },
       mayStayDown: system.mayStayDown,
       companions: Object.keys(companionsOf(system, systemOptions)),
       leftOut,

@@ -110,16 +110,29 @@ describe('a cluster that refuses transactions that write', () => {
 });
 
 describe('a run whose cluster hardly served', () => {
-  it('gets a warning if nothing succeeded under any fault', async () => {
-    const faults: NonNullable<RunOptions['schedule']>['faults'] = [
-      { fromUs: 5e5, untilUs: 4e6, nemesis: 'kill', fault: { kind: 'kill', nodes: ['n1', 'n2', 'n3'] } },
-    ];
-    const evidence = checkOf(await runOf(raft, { timeLimitMs: 5000, rate: 20, schedule: { faults } }), 'evidence');
-    expect(evidence).toMatchObject({
+  const evidenceOf = async (system: System, faults: readonly (readonly [number, number, ...string[]])[]) => {
+    const schedule: RunOptions['schedule'] = {
+      faults: faults.map(([fromMs, untilMs, ...nodes]) => ({
+        fromUs: 1000 * fromMs,
+        untilUs: 1000 * untilMs,
+        nemesis: 'kill',
+        fault: { kind: 'kill', nodes },
+      })),
+    };
+    return checkOf(await runOf(system, { timeLimitMs: 6500, rate: 20, schedule }), 'evidence');
+  };
+
+  it('gets a warning if nothing succeeded under faults that left a quorum', async () => {
+    const neverHearsOfN3 = dropping(raft, 0, (id, { kind }) => id === 'n3' && kind === 'send');
+    expect(await evidenceOf(neverHearsOfN3, [[1500, 6000, 'n1']])).toMatchObject({
       caveat: 'warning',
       summary: expect.stringContaining('No operation succeeded between'),
-      facts: { hardlyServed: 1 },
     });
+  });
+
+  it('gets no warning for what it could not serve without a quorum', async () => {
+    const evidence = await evidenceOf(raft, [[1000, 6000, 'n1', 'n2', 'n3']]);
+    expect([evidence?.verdict, evidence?.caveat]).toEqual(['valid', undefined]);
   });
 
   it('gets a warning if nearly all operations were dropped', async () => {

@@ -13,7 +13,7 @@ import { renderVerdict } from '../../../src/results/report/terminal.js';
 import { storedRunsOf } from '../../../src/results/store/campaign-record.js';
 import { resultsToDelete } from '../../../src/results/store/clean-results.js';
 import { readCampaign } from '../../../src/results/store/open-campaign.js';
-import { caveatsOf, caveatsOfRun, countMarked, sumOfCaveats } from '../../../src/results/verdict/caveats.js';
+import { caveatsOf, countMarked } from '../../../src/results/verdict/caveats.js';
 import { caveatRows, describeMarked } from '../../../src/results/words/describe-caveats.js';
 import { withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { huntChecks, linesOf, withChecks } from '../../support/hunt-checks.js';
@@ -112,19 +112,6 @@ describe('a hunt', () => {
     expect(lines).toContain('warning: own, in 1 run: It held.');
     expect(verboseLines).toContain('warning: own in 1 of 2 runs. The first: It held.');
     expect(verboseLines).toContainEqual(expect.stringMatching(/^not checked: .*own in 1 of 2 runs/));
-  });
-
-  it.each([
-    [20, 'drawn', { hardlyServed: 1 }, 'unjudged'],
-    [20, 'required', { hardlyServed: 1 }, 'warnings'],
-    [19, 'drawn', { hardlyServed: 1 }, 'warnings'],
-    [20, 'drawn', {}, 'warnings'],
-  ] as const)('lists a warning in one of %i %s runs, with the facts %j, among the %s', (runs, kind, facts, shown) => {
-    const all = [{ ...QUIET, caveat: 'warning', facts } as const, ...Array<CheckResult>(runs - 1).fill(QUIET)];
-    const rows = caveatRows(
-      sumOfCaveats(all.map((check) => caveatsOfRun([check], { title: 'a run' }, kind === 'drawn'))),
-    );
-    expect(rows).toMatchObject({ unjudged: [], warnings: [], [shown]: [{ checker: 'own', runs: 1 }] });
   });
 
   it('stores one run of each warning', async () => {
