@@ -3,10 +3,11 @@ import { describesDiskLoss } from './guest-story.js';
 
 /**
  * A story with over 30 steps is abridged. It keeps its first 5 and last 15 steps, up to 3 steps in which a disk lost
- * data, and up to 4 faults that matter.
+ * data, up to 2 operations of the violation, and up to 4 faults that matter.
  */
-const LONG_STORY = { steps: 30, first: 5, last: 15, losses: 3, faults: 4 } as const;
+const LONG_STORY = { steps: 30, first: 5, last: 15, losses: 3, operations: 2, faults: 4 } as const;
 
+const OPERATION = /^[^:]+: process \d+ invokes /;
 const LEADER_REPORT = /^[^:]+: \S+ (\(\S+\) )?(reports that it is|seems to be) the [^;]+$/;
 const CRASH = /^[^:]+: [^“;]*\b(exited by itself|panicked|crashed)\b/;
 const NODE = /\bn\d+\b/g;
@@ -40,7 +41,7 @@ interface ToldFault {
 }
 
 /**
- * The indexes of the steps to show. Of a long story, those are its first and last steps, the last losses of disks, and the
+ * The indexes of the steps to show. Of a long story, those are its first and last steps, the last losses of disks and operations, and the
  * faults that were active at the failure or hit the failing node. Reports of leaders are dropped, except for the last one before the
  * failure, and other faults take their places.
  */
@@ -59,6 +60,7 @@ export function keySteps(story: readonly string[]): Set<number> {
   ]);
   let room = outer.length - shown.size;
   for (const index of matching(describesDiskLoss).slice(-losses)) shown.add(index);
+  for (const index of lastOperations(story)) shown.add(index);
   for (const [rank, { steps, isActive, isAtFailingNode }] of mostTellingFirst(faultsUntil(story, failure)).entries()) {
     const hidden = steps.filter((index) => !shown.has(index));
     const isKey = rank < LONG_STORY.faults && (isActive || isAtFailingNode);
@@ -72,7 +74,7 @@ export function keySteps(story: readonly string[]): Set<number> {
 
 /**
  * The {@link keySteps} for a screen that may lack room for them. The failure comes first, then the last step, the losses of
- * disks, the faults that matter, and the other steps from the last to the first.
+ * disks, the operations that the failure contradicts, the faults that matter, and the other steps from the last to the first.
  */
 export function stepsByImportance(story: readonly string[]): number[] {
   if (story.length === 0) return [];
@@ -81,8 +83,20 @@ export function stepsByImportance(story: readonly string[]): number[] {
   const failure = failingStepOf(story);
   const faults = mostTellingFirst(faultsUntil(story, failure)).slice(0, LONG_STORY.faults);
   const losses = backwards.filter((index) => describesDiskLoss(story[index] ?? '')).slice(0, LONG_STORY.losses);
-  const first = [failure, story.length - 1, ...losses, ...faults.flatMap(({ steps }) => steps)];
+  const first = [
+    failure,
+    story.length - 1,
+    ...losses,
+    ...lastOperations(story),
+    ...faults.flatMap(({ steps }) => steps),
+  ];
   return [...new Set([...first, ...backwards])].filter((index) => shown.has(index));
+}
+
+/** A story has only the operations that its violation names. The latest comes first. */
+function lastOperations(story: readonly string[]): number[] {
+  const operations = [...story.keys()].filter((index) => OPERATION.test(story[index] ?? ''));
+  return operations.reverse().slice(0, LONG_STORY.operations);
 }
 
 /** A story may go on after a crash, to the outage that the crash has caused. */

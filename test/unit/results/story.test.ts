@@ -4,6 +4,7 @@ import type { Fault } from '../../../src/core/ports/faults.js';
 import { renderAbridgedStory } from '../../../src/results/report/terminal.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
+import { stepsByImportance } from '../../../src/results/story/key-steps.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
 import { AnomalyAnnotator } from '../../../src/run/judge/anomaly-annotator.js';
 
@@ -152,6 +153,14 @@ it('an abridged story keeps the step in which a disk lost something', () => {
   expect(renderAbridgedStory(story, 200)).toMatch(
     /… 15 more steps, in campaign.json\n 21. 20.000 s: n1 loses power; the disk of n1 loses the rename.*\n +… 7 more steps/,
   );
+});
+
+it('the acknowledged write that a read has missed comes before any fault on a short screen', () => {
+  const kills = (from: number) =>
+    Array.from({ length: 20 }, (_, index) => `${from + index}.000 s: n2 ${index % 2 ? 'restarts' : 'is killed'}.`);
+  const write = '21.000 s: process 1 invokes write k1 5, answered by n1 at 21.010 s.';
+  const story = [...kills(1), write, ...kills(22), '50.000 s: process 2 read k1 = 4 (answered by n2).'];
+  expect(stepsByImportance(story).slice(0, 2)).toEqual([story.length - 1, story.indexOf(write)]);
 });
 
 describe('an abridged story of a crash of n2', () => {
