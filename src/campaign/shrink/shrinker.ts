@@ -84,14 +84,14 @@ export async function shrink<Options extends RunOptions>(
   return first && (await smallestFailingRun(first, stage, tries, environment));
 }
 
-/** The first of these runs that shows the failure again. */
+/** The first of these runs that shows the failure again, or else its related failure. */
 export async function firstThatReproduces<Options extends RunOptions>(
   given: readonly Options[],
   each: number,
   tries: CandidateRunner,
   environment: ShrinkEnvironment,
 ): Promise<FailingRun<Options> | undefined> {
-  const found = await tries.firstFailing(given, { each });
+  const found = (await tries.firstFailing(given, { each })) ?? (await tries.firstRelated(given));
   environment.onRepeated?.({ failed: tries.failed, runs: tries.runs });
   if (!found && !tries.mayContinue()) environment.onUnfinished?.('budget');
   return found && tries.keep(`repeated in ${found.options.backend}`, found);

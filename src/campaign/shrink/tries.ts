@@ -120,6 +120,19 @@ export class CandidateRunner {
     return undefined;
   }
 
+  /**
+   * The first of these schedules that shows the related failure. A run that ended at its violation calls a read stale, but
+   * its schedule goes on to the final reads, which may prove the write lost.
+   */
+  async firstRelated<Options extends RunOptions>(
+    candidates: readonly Options[],
+  ): Promise<FailingRun<Options> | undefined> {
+    const shows = this.isReplayable && relatedFailure(this.failure);
+    if (!shows) return undefined;
+    const renamed = candidates.flatMap((run) => (run.schedule ? { ...run, schedule: { ...run.schedule, shows } } : []));
+    return await this.firstFailing(renamed, { each: 1 });
+  }
+
   /** Whether most tries with other timeouts show the failure too. False if no time is left to tell. */
   async isRobust(run: RunOptions): Promise<boolean> {
     const failing = await this.failingOf(run, {
