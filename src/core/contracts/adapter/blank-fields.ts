@@ -1,5 +1,6 @@
 import { isObject } from '../../kernel/is-object.js';
 import type { System } from '../system.js';
+import { withComparableValues } from './status-values.js';
 
 /** Typed languages write null or an empty text for what they do not know. */
 export function withoutBlanks(value: unknown): unknown {
@@ -9,12 +10,12 @@ export function withoutBlanks(value: unknown): unknown {
   return known.length < fields.length ? Object.fromEntries(known) : value;
 }
 
-/** The system with a `status` that leaves out its blank fields, so that `leader: ''` means no leader. */
+/** The system with a `status` that leaves out its blank fields, so that `leader: ''` means no leader, and has comparable values. */
 export function withoutBlankStatus(system: System): System {
   if (system.lacksStatus) return system;
   const status: System['status'] = async (...args) => {
     const given = await system.status(...args);
-    return withoutBlanks(given) as typeof given;
+    return withComparableValues(withoutBlanks(given)) as typeof given;
   };
   return { ...system, status };
 }
