@@ -163,8 +163,8 @@ function pairOf([name, value]: Field): string {
 }
 
 const STACK_LINES: readonly RegExp[] = [
-  // Frames and source lines of Go, Java, JavaScript and Python are indented.
-  /^(\t| {4}| {2}File ")/,
+  // Frames and source lines of Go, Java, JavaScript and Python are indented. So is Consul's log, but with a date.
+  /^(\t| {4}| {2}File ")(?!\[?\d{4}[-/]\d\d[-/]\d\d[T _]\d\d:)/,
   /^(goroutine \d+ .*:|created by \S.*|[\w./%-][\w/%-]*\.\S+\([^()]*\)|Traceback \(most recent call last\):)$/,
 ];
 

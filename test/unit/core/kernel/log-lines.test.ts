@@ -64,6 +64,15 @@ describe('a quoted line of a log', () => {
     expect(summarizeLogLine(line)).toMatch(/^no log \P{Cc}+$/u);
   });
 
+  it.each([
+    ['    2025-01-01T00:01:50.020Z [WARN]  agent.server.raft: failed to get previous log', false],
+    ['    2025/01/01 00:01:50 [WARN] raft: Failed to get previous log', false],
+    ['    at Server.listen (server.js:12:3)', true],
+    ['\t/src/raft.go:88 +0x26', true],
+  ])('is indented in %j, and part of a stack: %s', (line, isOfStack) => {
+    expect(isStackLine(line)).toBe(isOfStack);
+  });
+
   // A search in quadratic time would take minutes.
   it.each([
     ['dots', '.'.repeat(500_000)],
