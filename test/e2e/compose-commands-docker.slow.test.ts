@@ -145,7 +145,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     const folder = project();
     const { stdout } = await quickAssay(folder, ['doctor', '--compose=compose.yml']);
     expect(stdout).toContain('words/finally_compare: it exited with 0 on client');
-    expect(stdout).toMatch(/Next: assay hunt compose --compose \S+compose\.yml/);
+    expect(stdout).toMatch(/Next: npx --no assay hunt compose --compose \S+compose\.yml/);
   });
 
   it('names `assay new system` if the images have no test commands, and the client idles', async () => {

@@ -120,7 +120,7 @@ function conclusionOf(system: string, steps: readonly StepReport[]): { sentence:
   if (failed) return { sentence: `The step "${failed}" failed.`, exitCode: EXIT.invalid };
   if (unknown) return { sentence: `The step "${unknown}" was inconclusive.`, exitCode: EXIT.unknown };
   const but = warnings.length > 0 ? ` See the ${count(warnings.length, 'warning')} above.` : '';
-  return { sentence: `The adapter works.${but} Next: assay hunt ${system}`, exitCode: EXIT.valid };
+  return { sentence: `The adapter works.${but} Next: npx --no assay hunt ${system}`, exitCode: EXIT.valid };
 }
 
 function readiness(backend: string, ready: boolean): string {

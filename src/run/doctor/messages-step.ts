@@ -166,11 +166,16 @@ export class MessagesStep {
     const { causes, settled, named } = this.settle(plain);
     const line = lineOf(settled, adapter);
     const { judged, unread, types } = this.read(named);
-    if (score(best) < 2)
+    if (score(best) < 2) {
+      // What can be read may be only gossip, as in Consul.
+      const isRead = (port: number) => readings.some((each) => score(each) > 0 && each.given.ports?.[0] === port);
+      const unreadable = [...this.ports].filter((port) => !isRead(port)).map((port) => `port ${port}`);
+      const other = `\nNo shipped decoder reads all of ${enumerated(unreadable)}. If Raft is there, write one: ${MANUAL}`;
       return hint(
         `the servers speak ${format.decoder}, without Raft's names${describe(types)}`,
-        `fill in and add\n${line}`,
+        `fill in and add\n${line}${unreadable.length > 0 ? other : ''}`,
       );
+    }
     const more = isUsual || ports.length === 1 ? '' : '\nAlso list the ports of the further nodes of a larger cluster.';
     const rest = unread === undefined ? causes : `, but ${unread}${describe(types)}`;
     return warning(

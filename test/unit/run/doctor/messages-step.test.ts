@@ -64,6 +64,14 @@ describe("the doctor's step for the messages between servers", () => {
     expect(await printed({ 1: raw('160301000501000001ff') })).toMatch(/^skipped .*TLS/);
   });
 
+  it('names a port that it cannot read, if the others show no Raft', async () => {
+    const gossip = lines({ type: 'gossip', hops: 1 });
+    expect(await printed({ 8300: [['opener', Buffer.alloc(50, 0xff)]], 8301: gossip })).toContain(
+      'No shipped decoder reads all of port 8300. If Raft is there, write one',
+    );
+    expect(await printed({ 8301: gossip })).not.toContain('No shipped decoder');
+  });
+
   it('lists the methods of gRPC, and finds their .proto file near the adapter', async () => {
     const adapter = `export default { name: 'registers', offers: ['read', 'write'], client() {},
       node: ${JSON.stringify(REGISTERS.node)} };`;
