@@ -387,7 +387,7 @@ class StatusChecker implements StatusJudge {
     }
     if (counterRestarts > 0) {
       warnings.push(
-        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it decreased at such a change ${count(counterRestarts, 'time')}. Such a counter cannot show a loss of committed entries. Report a ${progress} that never decreases, or omit \`commitIndex\`.`,
+        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it decreased at such a change ${count(counterRestarts, 'time')}. Such a counter cannot show a loss of committed entries. Report a ${progress} that never decreases, or omit \`commitIndex\`. If it is your server's real ${progress}, these decreases are a bug of the server.`,
       );
     }
     if (this.blanks.size > 0) {

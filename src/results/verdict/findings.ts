@@ -113,7 +113,8 @@ function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Findin
       // A wrong answer has its proof in the history, so only its story tells what the node reported.
       if (cause.anomaly.operations.length === 0) sentences.push(...nodeStatementsOf(cause.anomaly));
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ONLY_NOTE);
-      if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
+      // The faults are those of the cause, so they must not follow a later effect.
+      if (faults) sentences.splice(answers ? 2 : effect ? 1 : sentences.length, 0, faults);
       if (isWrongAnswer(cause)) {
         // What came first may have caused it, and a crash is a bug of its own.
         const [earliest] = sortByTime([...later, cause], ({ anomaly }) => anomaly);

@@ -204,7 +204,7 @@ export class AnomalyAnnotator {
     const met = holds.findLast((span) => operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
     const hold = met ?? holds.at(-1);
     if (!hold || told.includes(describeSpan(hold))) return undefined;
-    return `The last thread pause${met ? ' that overlapped one of the operations' : ''} was ${describeSpan(hold)}.`;
+    return `The last thread pause${met ? ' that overlapped one of the operations' : ''}: ${describeSpan(hold)}.`;
   }
 
   /** The faults in force when the anomaly showed, and apart from them those that had ended while it came about. */

@@ -145,7 +145,7 @@ it('an anomaly names the place of a hold, also one that ended long before it', (
   const [check] = circumstances.addTo([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }]);
   const told = 'pause one thread of n1 as n1 takes lock 2 in `main.save` (0.000 s to 1.000 s)';
   expect(check?.anomalies.map((each) => each.circumstances?.faults)).toEqual([
-    `Active fault: power n1 (from 2.000 s). The last thread pause was ${told}.`,
+    `Active fault: power n1 (from 2.000 s). The last thread pause: ${told}.`,
     `Active fault: ${told}.`,
   ]);
 });

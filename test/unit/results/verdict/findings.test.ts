@@ -128,7 +128,7 @@ describe('a run opens', () => {
         having('a', at(1, 'step', { circumstances: { faults: 'Faults.', logs: 'Logs.' } })),
         having('availability', anomaly('outage', { operations, circumstances })),
       ]),
-      ['At 1.000 s, a step.', 'Also: a outage.', 'Answers.', 'Logs.', 'Faults.'],
+      ['At 1.000 s, a step.', 'Faults.', 'Also: a outage.', 'Answers.', 'Logs.'],
       'step',
     ],
   ])('with its cause and what came with that (%#)', (record, sentences, name) => {
