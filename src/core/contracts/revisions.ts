@@ -40,7 +40,7 @@ export const BEHAVIOURS = {
   confirmsDigests: { revision: 25, what: 'when a digest in a status is read a second time' },
   finalRefusals: { revision: 25, what: 'what is recorded of a membership change that a leader kept refusing' },
   awaitsCommits: { revision: 27, what: 'when a new leader at rest is asked for a transfer or a change of members' },
-  dropsBlanks: { revision: 29, what: "how an empty or null field of the adapter's status is read" },
+  dropsBlanks: { revision: 29, what: "how the adapter's status is read if it has empty fields or numbers in strings" },
   asksLeader: { revision: 30, what: 'whether the leader at rest gets a request that failed at a follower' },
 } as const satisfies Record<string, Row>;
 

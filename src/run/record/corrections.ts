@@ -351,6 +351,12 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'the last index that a replica of PBFT reports, and how long its view changes may take',
     affects: ({ options }) => options.system === 'pbft',
   },
+  {
+    revision: 31,
+    what: 'how long a scripted scenario waits for service after it has stopped too many nodes',
+    affects: ({ options: { nemeses } }) =>
+      ['end', 'served'].every((until) => nemeses.some(({ options }) => options.until === until)),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

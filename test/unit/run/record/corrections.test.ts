@@ -13,7 +13,7 @@ function stored(nemesis: string, more: object = {}): RunRecord {
 }
 
 const OF_GUEST = { facts: { programHash: 'a' } };
-const OF_USER = { options: { usersPlugins: [{ kind: 'system' }] } };
+const OF_USER = { options: { nemeses: [], usersPlugins: [{ kind: 'system' }] } };
 const OF_LINUX = { facts: { systemCalls: '1' } };
 
 function scheduled(revision?: number): RunOptions {
@@ -33,6 +33,7 @@ it.each([
   [17, stored('kill', OF_LINUX), 'a JVM'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
+  [30, stored('kill:after=calm,until=end,kill:after=heal,until=served'), 'stopped too many nodes'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
   [6, stored('kill', { options: runOptions({ system: 'pysyncobj' }) }), "PySyncObj's node"],
 ])('a replay of revision %i names the one correction that concerns its run (%#)', (revision, run, what) => {
