@@ -154,8 +154,10 @@ export class PluginErrorWatch {
   }
 
   private watch<T extends object>(object: T, plugin: Watched, part: string, adapt?: Adapt): T {
-    // Proxy a child of a frozen object: a proxy may not return other values than its frozen target has.
-    const target: T = Object.isFrozen(object) ? Object.create(object) : object;
+    // Proxy a copy of a frozen object: a proxy may not return other values than its frozen target has.
+    const target: T = Object.isFrozen(object)
+      ? Object.assign(Object.create(Object.getPrototypeOf(object)), object)
+      : object;
     return new Proxy(target, {
       get: (_, name) => {
         const member: unknown = Reflect.get(object, name);

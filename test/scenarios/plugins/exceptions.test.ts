@@ -45,6 +45,12 @@ function withNode(change: (protocol: Protocol<unknown>) => unknown): { system: P
   return { system: { node: { ...node, create } } };
 }
 
+it('a frozen system keeps its fields while its exceptions are watched', async () => {
+  const catalogue = { ...own, systems: new Map([['mine', Object.freeze({ ...raft, name: 'mine' })]]) };
+  const { verdict } = await run({ system: 'mine', nodes: 3, timeLimitMs: 1000, rate: 20 }, { catalogue });
+  expect(verdict).toBe('valid');
+});
+
 describe("an exception in a user's node is its crash", () => {
   it.each<[string, (protocol: Protocol<unknown>) => unknown]>([
     ['create', boom],
