@@ -69,14 +69,18 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   });
 
   describe('at its limits', () => {
+    /** The start of a counting loop is estimated from CPU time, which a busy machine distorts. The run then says so itself. */
+    async function undoubtedSpin(way: string, tries = 3): ReturnType<typeof outcomeOf> {
+      const outcome = await outcomeOf(await act('spin', way), 1);
+      return outcome.replayWarnings.length > 0 && tries > 1 ? undoubtedSpin(way, tries - 1) : outcome;
+    }
+
     it.each(sized(['long', 'lock', 'swap', 'memory'], ['short', 'swap', 'long', 'lock', 'memory', 'register']))(
       'is preempted while it spins for another thread, after the same number of rounds each time: %s',
       async (way) => {
-        const first = await outcomeOf(await act('spin', way), 1);
-        expect(first.log).toEqual([expect.stringMatching(/^raised after/)]);
-        for (let again = 0; again < sized(1, 10); again++) {
-          expect(await outcomeOf(await act('spin', way), 1)).toEqual(first);
-        }
+        const first = await undoubtedSpin(way);
+        expect(first).toMatchObject({ log: [expect.stringMatching(/^raised after/)], replayWarnings: [] });
+        for (let again = 0; again < sized(1, 10); again++) expect(await undoubtedSpin(way)).toEqual(first);
       },
     );
 
