@@ -3,6 +3,7 @@ import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import type { ScheduledOperation } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { findingOf } from '../../results/verdict/failure.js';
 import type { FailingRun } from './attempt.js';
 import { fewerWorkloads } from './fewer-workloads.js';
 import { minTimeLimitMs } from './involved.js';
@@ -34,7 +35,10 @@ export async function failingWithoutFaults(
   const once = { budgetMs: Number.POSITIVE_INFINITY, mostRuns: 1 };
   const tries = new CandidateRunner(scheduled.backend, failure, once, withShareOfTime(environment));
   const failing = await tries.firstFailing([busyRun(alone)], { each: 1 });
-  return failing && tries.keep('no faults and other operations', failing);
+  // A former name is not enough: a stale read that was once called a lost write would replace a real one.
+  const ruleOf = ({ record }: FailingRun) => findingOf(record.checks, failure)?.anomaly.kind;
+  if (!failing || ruleOf(failing) !== ruleOf(found)) return undefined;
+  return tries.keep('no faults and other operations', failing);
 }
 
 /** A burst of the workload's operations. Clients tend to stay with the leader, so every other one asks the next node. */

@@ -48,3 +48,11 @@ it('finds nothing in a system that does not fail without a fault', async () => {
   const scheduled = { ...found.scheduled, systemOptions: {} };
   expect(await failingWithoutFaults({ ...found, scheduled }, settings)).toBeUndefined();
 });
+
+it('keeps the fault if the two violations only once had the same name', async () => {
+  const checks = found.record.checks.map((check) => ({
+    ...check,
+    anomalies: check.anomalies.map((anomaly) => ({ ...anomaly, kind: 'other', formerKind: anomaly.kind })),
+  }));
+  expect(await failingWithoutFaults({ ...found, record: { ...found.record, checks } }, settings)).toBeUndefined();
+});
