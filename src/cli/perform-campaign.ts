@@ -17,7 +17,7 @@ import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { withViolationOnce } from '../results/story/told-once.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
-import { type FailureId, nameOf, sameFailure } from '../results/verdict/failure.js';
+import { type FailureId, nameInSentence, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { byCause } from '../results/verdict/occurrences.js';
 import { countRuns } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
@@ -157,7 +157,10 @@ export async function performCampaign(
         // With `--fail-fast` the summary follows at once.
         const details =
           verdict === 'invalid' && !failFast ? [`  ${headline}`, colours.dim(reportLine(results, runId))] : [];
-        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${rewordForUsers(title)}`, ...details);
+        tell(
+          `${verdict}: ${failure ? nameInSentence(nameOf(failure)) : causeOf(run)} in ${rewordForUsers(title)}`,
+          ...details,
+        );
       },
     });
   }).finally(() => summary.stop());

@@ -3,7 +3,8 @@ import { unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { wrapNote } from '../../results/report/wrap.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import { nameOf } from '../../results/verdict/failure.js';
+import { SHORT_STORY_STEPS } from '../../results/story/fewer-steps.js';
+import { nameInSentence, nameOf } from '../../results/verdict/failure.js';
 import { REPLAY_ADVICE } from '../../results/verdict/judge.js';
 import { verdictForCi } from '../../results/verdict/known.js';
 import { tallyOf } from '../../results/verdict/tally.js';
@@ -55,7 +56,10 @@ function afterViolation(record: CampaignRecord, results: string): Step {
   // A program that behaves differently in each replay can be neither shrunk nor stopped at its violation.
   if (!failure.divergence) {
     if (runId === failure.smallest?.runId) return [shrink, shrinkCommand(failure, results, runId)];
-    if (failure.story?.isWhole && failure.story.isUnfinished) return [shrink, `npx --no assay shrink ${run}`];
+    const { story, gaveUp } = failure;
+    // A run that was short from the start has nothing to lose.
+    const isLong = gaveUp !== undefined || (story?.events.length ?? 0) > SHORT_STORY_STEPS;
+    if (story?.isWhole && story.isUnfinished && isLong) return [shrink, `npx --no assay shrink ${run}`];
     if (isReplayable(record))
       return [`Inspect the nodes at the moment of the violation (${name}).`, debugCommand(failure, results, runId)];
   }
@@ -74,7 +78,7 @@ function afterFailedRun(record: CampaignRecord, results: string): Step {
 
 /** The name of a crash may have its whole message, which stands above already. */
 function briefName(name: string): string {
-  return name.length <= COLUMNS / 2 ? name : 'the first failure';
+  return name.length <= COLUMNS / 2 ? nameInSentence(name) : 'the first failure';
 }
 
 /** Undefined if the hunt only needs to go on. */

@@ -33,7 +33,7 @@ import { describeRestarts, describeTimeSpent } from '../../results/store/time-sp
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
-import { nameOf } from '../../results/verdict/failure.js';
+import { nameInSentence, nameOf } from '../../results/verdict/failure.js';
 import {
   describeKnown,
   describeKnownRuns,
@@ -497,7 +497,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     const shown = story ?? smallest;
     const origin = smallest?.runId;
     return [
-      `\n${colours.bold(nameOf(failure))}${describeFrequency(failure)}`,
+      `\n${colours.bold(nameInSentence(nameOf(failure)))}${describeFrequency(failure)}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : renderHeadline(headline),
       ...failureNotes(counted, record).map((sentence) => `  ${sentence}`),
       failure.unusual && renderUnusual(failure.unusual),
@@ -539,7 +539,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
     ...causes
       .slice(0, MOST.causes)
       .flatMap(({ name, verdict, runs: alike, shortest }) => [
-        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${rewordForUsers(alike[0]?.title ?? '')}`,
+        `\n${verdictWord(verdict)}: ${verdict === 'invalid' ? nameInSentence(name) : name} in ${count(alike.length, 'run')}, first in ${rewordForUsers(alike[0]?.title ?? '')}`,
         `  ${shortest.headline}`,
         shortest.unusual && renderUnusual(shortest.unusual),
         reportLine(place.results, shortest.runId),

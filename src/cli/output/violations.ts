@@ -13,7 +13,7 @@ import { RUN_RECORD_FILE } from '../../results/store/results.js';
 import { runRecordSchema } from '../../results/store/run-record.js';
 import { checkerStoryOf } from '../../results/story/checker-story.js';
 import { causesOf, type RunsWithCause } from '../../results/verdict/causes.js';
-import { mainFindingOf, nameOf } from '../../results/verdict/failure.js';
+import { mainFindingOf, nameInSentence, nameOf } from '../../results/verdict/failure.js';
 import { describeRecurrence, NOT_REPRODUCED_NOTE } from '../../results/verdict/findings.js';
 import { byCause, type CountedFailure } from '../../results/verdict/occurrences.js';
 import { describeAlsoFound, describeSymptom, describeVariants } from '../../results/words/describe-also-found.js';
@@ -79,7 +79,7 @@ function ofFailure(counted: CountedFailure, record: CampaignRecord, results: str
   const { runId } = failure.story ?? failure.smallest ?? {};
   return {
     name: nameOf(failure),
-    heading: nameOf(failure) + describeFrequency(failure),
+    heading: nameInSentence(nameOf(failure)) + describeFrequency(failure),
     story: failure.story?.events ?? [],
     headline: failure.headline,
     notes: [
@@ -104,7 +104,7 @@ function ofCause({ name, runs, shortest }: RunsWithCause, results: string, needs
   const rest = title && sentences.headline.includes(title.slice(1)) ? sentences.rest : headline;
   return {
     name,
-    heading: `${name} in ${count(runs.length, 'run')}, first in ${rewordForUsers(runs[0]?.title ?? '')}`,
+    heading: `${nameInSentence(name)} in ${count(runs.length, 'run')}, first in ${rewordForUsers(runs[0]?.title ?? '')}`,
     story,
     headline,
     notes: story.length > 0 && rest ? [rest] : [],

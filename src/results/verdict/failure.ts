@@ -56,6 +56,11 @@ export function nameOf({ rule, place }: FailureId): string {
   return place === undefined || place === rule ? rule : `${rule} at ${place}`;
 }
 
+/** A failure's name for the middle of a sentence. A place of several words, such as the start of a message, is quoted. */
+export function nameInSentence(name: string): string {
+  return name.replace(/^(\S+ at )(\S+ .*)$/s, '$1“$2”');
+}
+
 /** The rule that a run broke first. Undefined unless a check is invalid. */
 export function firstFailureOf({ checks }: Pick<RunRecord, 'checks'>): FailureId | undefined {
   const checker = checks.find(({ verdict }) => verdict === 'invalid')?.checker;

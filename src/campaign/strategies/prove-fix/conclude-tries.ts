@@ -2,7 +2,7 @@ import { count, enumerated, grouped } from '../../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { NumberedTryResult, ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
-import { nameOf } from '../../../results/verdict/failure.js';
+import { nameInSentence, nameOf } from '../../../results/verdict/failure.js';
 import { NO_TRIES, totalCleanTries } from '../../changed/builds.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
 import { describeRateBound, describeTenthOfRate, percent } from '../../changed/clean-runs.js';
@@ -98,7 +98,7 @@ export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvid
   const summary = results
     .map(({ each, after, why }) =>
       [
-        `${nameOf(each.failure)}${describe(each, after, why)}`,
+        `${nameInSentence(nameOf(each.failure))}${describe(each, after, why)}`,
         describeMoved(each.after),
         describeChanges(changesBetween(each.failedOn, each.triedOn)),
       ]
@@ -130,7 +130,7 @@ export function describePlan(tried: TriedFailure, tryMs: number | undefined): st
 
 /** @param obstacle why no number of passes shows a fix */
 function describe(tried: TriedFailure, after: MeasuredFailureRate, obstacle: string | undefined): string {
-  const others = after.others.map(({ failure, tries: seen }) => `${nameOf(failure)} in ${tries(seen)}`);
+  const others = after.others.map(({ failure, tries: seen }) => `${nameInSentence(nameOf(failure))} in ${tries(seen)}`);
   const beside = others.length > 0 ? ` There is another violation: ${enumerated(others)}.` : '';
   if (after.failed > 0)
     return ` is still there: it occurred in ${grouped(after.failed)} of ${tries(after.tries)}.${beside}`;

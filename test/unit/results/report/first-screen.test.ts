@@ -162,6 +162,30 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf({ ...record, finished: true }).join(' ')).not.toContain('No certificate');
   });
 
+  it('advises shrinking a whole run only if its story is long', () => {
+    const hunt = sampleHunt(stored);
+    const nextAfter = (steps: number) => {
+      const story = {
+        runId: 'told',
+        replay: '',
+        events: Array(steps).fill('A step.'),
+        isWhole: true,
+        isUnfinished: true,
+      };
+      const failures = hunt.failures?.slice(0, 1).map((each) => ({ ...each, story }));
+      return /Next: (\w+)/.exec(screenOf({ ...hunt, failures }).join('\n'))?.[1];
+    };
+    expect([4, 40].map(nextAfter)).toEqual(['Inspect', 'Shrink']);
+  });
+
+  it('shows where a name ends that has the first words of a message', () => {
+    const hunt = sampleHunt(stored);
+    const screenWith = (place: string) =>
+      screenOf({ ...hunt, failures: hunt.failures?.slice(0, 1).map((each) => ({ ...each, place })) }).join('\n');
+    expect(screenWith('main.main: uuid string is')).toContain(' at “main.main: uuid string is” (');
+    expect(screenWith('main.main')).toContain(' at main.main (');
+  });
+
   it('names a schedule from the current folder, also if the campaign began in another', () => {
     const file = join(root, 'shrunk', 'schedule.json');
     mkdirSync(dirname(file));
