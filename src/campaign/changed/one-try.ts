@@ -16,6 +16,7 @@ import {
   showsFailure,
 } from '../../results/verdict/failure.js';
 import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
+import { relatedFailure } from '../../results/verdict/related-failure.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import { RunEvents } from '../../run/record/run-events.js';
 import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
@@ -31,6 +32,8 @@ export interface WatchedTry extends TryResult {
   readonly awaited?: readonly AwaitedLocation[] | undefined;
   /** The failure's present name, if an older version gave it another. */
   readonly renamed?: FailureId | undefined;
+  /** Whether the run has the related failure, which the same bug shows if other operations follow. */
+  readonly showsRelated?: boolean | undefined;
   /** How this run has shown the failure. */
   readonly told?: HeadlineAndStory | undefined;
 }
@@ -77,6 +80,7 @@ export class TryWatch {
     const tried = judgeTry(record, runEvents, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
     const finding = findingOf(record.checks, failure);
+    const related = relatedFailure(failure);
     const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: runEvents.startUs }));
     const mayHaveMoved = schedule?.faults.some(({ at }) => at) && isOfOtherProgram(schedule, record.facts);
     return {
@@ -85,6 +89,7 @@ export class TryWatch {
       awaited:
         schedule && mayHaveMoved ? awaitedLocations(schedule, runEvents, [...functions, ...operations]) : undefined,
       renamed: finding && !sameFailure(failure, failureIn(finding)) ? failureIn(finding) : undefined,
+      ...(related && showsFailure(record, related) && { showsRelated: true }),
       told: shown && headlineAndStoryOf(record, shown),
     };
   }

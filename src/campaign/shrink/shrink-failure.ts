@@ -41,6 +41,8 @@ export interface ShrinkSettings
   readonly fromUs?: number | undefined;
   /** The file for the smallest schedule, if no stored run has it. */
   readonly unstoredFile?: string;
+  /** Called if shrinking ends because its time or its runs are used up, so that a larger budget may help. */
+  readonly onOutOfBudget?: () => void;
 }
 
 /**
@@ -122,9 +124,9 @@ export async function shrinkFailure(
   const lacksSchedule = !told.options.schedule && (tellsStory || given.scheduled.lean);
   const unstored = smaller || (lacksSchedule && { ...told, options: told.scheduled });
   const hasTried = tellsStory && !divergence && !signal.aborted;
-  const gaveUp =
-    hasTried &&
-    whyGivenUp(failure, told === smallest ? (scheduled ?? simpler) : told, isCutShort ? 'budget' : unfinished.why);
+  const why = isCutShort ? 'budget' : unfinished.why;
+  const gaveUp = hasTried && whyGivenUp(failure, told === smallest ? (scheduled ?? simpler) : told, why);
+  if (why === 'budget') settings.onOutOfBudget?.();
   for (const trial of trials) {
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
     if (isNeedless && trial.id !== smallest.record.id && trial.id !== told.record.id) deleteResult(store, trial.id);

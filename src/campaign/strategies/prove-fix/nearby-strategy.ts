@@ -151,7 +151,9 @@ export class NearbyStrategy implements Strategy {
     onPlan?.(`${nameOf(failure)}: measuring how often it occurs without the change, in up to ${limits.old} attempts.`);
     if (traitsOf(options.backend, catalogue).replayable) {
       const [same] = await playTries(options, build, { kind: 'close', mostTries: 1 });
-      if (same && same.outcome !== 'failed') {
+      // Only code without a hash can have been fixed unnoticed. The old program itself is measured, however seldom it fails.
+      const mayBeFixed = tried.failedOn?.programHash === undefined;
+      if (mayBeFixed && same && same.outcome !== 'failed' && !same.other) {
         tried.assumed = { rate: limits.assumed, why: 'the failed run no longer fails with its own options' };
         return;
       }
@@ -223,7 +225,9 @@ export class NearbyStrategy implements Strategy {
     if (!run || isInterrupted(run)) return undefined;
     this.took.ms += run.wallMs;
     this.took.tries++;
-    const { other, ...tried } = run.tried ?? { outcome: 'missed', why: run.headline };
+    const { other, showsRelated, ...tried } = run.tried ?? { outcome: 'missed', why: run.headline };
+    // A run that ended at its violation calls a read stale, but the final reads of its tries may prove the write lost.
+    if (showsRelated) return { outcome: 'failed', ...(tried.setup && { setup: tried.setup }) };
     // The campaign may have excused it, or know it.
     return { ...tried, ...(run.verdict === 'invalid' && !run.isKnown && other && { other: run.failure ?? other }) };
   }

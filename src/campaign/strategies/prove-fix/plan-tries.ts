@@ -84,6 +84,7 @@ async function shrunkFirst(
   onPlan?.(`${nameOf(failure)}: shrinking its run first, so that attempts are short.`);
   const endMs = budget.spentMs() + Math.min(SHRINKING.mostMs, SHRINKING.shareOfBudget * budget.limitMs);
   const threads = ShrinkThreads.of(options, jobs, catalogue);
+  let isOutOfBudget = false;
   const { story, gaveUp } = await shrinkFailure(found, failure, {
     catalogue,
     store,
@@ -93,12 +94,18 @@ async function shrunkFirst(
     keptOptions: Object.keys(options.systemOptions),
     leftMs: () => endMs - budget.spentMs(),
     limits: { leftMs: budget.leftMs },
+    onOutOfBudget: () => {
+      isOutOfBudget = true;
+    },
     onProgress: (progress) => onProgress?.(progress, { number: 1, of: 0, title: `shrinking ${nameOf(failure)}` }),
   }).finally(() => threads?.close());
-  const further = `npx --no assay shrink ${story?.runId ?? found.id} --budget 10m`;
-  if (gaveUp)
-    onPlan?.(`${gaveUp} If the attempts take too long, run \`${further}\`, and pass the shrunk run to prove-fix.`);
   const shrunk = story && (await failureInRun(store.open(story.runId), failure));
-  // The tries look for this failure, so a run that was shrunk to a related one does not serve.
-  return shrunk && shrunk.failure.rule === failure.rule ? shrunk : undefined;
+  const further = `npx --no assay shrink ${story?.runId ?? found.id} --budget 10m`;
+  const advice = ` If the attempts take too long, run \`${further}\`, and pass the shrunk run to prove-fix.`;
+  if (shrunk && shrunk.failure.rule !== failure.rule)
+    onPlan?.(
+      `${nameOf(failure)}: its shrunk run shows ${nameOf(shrunk.failure)}. An attempt fails if it shows either.`,
+    );
+  else if (gaveUp) onPlan?.(isOutOfBudget ? gaveUp + advice : gaveUp);
+  return shrunk;
 }

@@ -209,6 +209,12 @@ describe('a try', () => {
     expect(judgeTry(record, eventsLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
   });
 
+  it('tells whether it has the related failure, also after another violation', () => {
+    const having = (kind: string) => runWith([CRASHED, check(LOST.checker, { anomalies: [anomaly(kind)] })]);
+    const shown = ['stale-read', 'phantom-read'].map((kind) => new TryWatch(RUN, LOST).conclude(having(kind)));
+    expect(shown.map(({ showsRelated }) => showsRelated)).toEqual([true, undefined]);
+  });
+
   it("counts beside another sanitizer's report, but not beside another crash", () => {
     const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put' };
     const beside = (kind: string) => runWith([check('crashes', { anomalies: [anomaly(kind, { place: 'get' })] })]);

@@ -117,6 +117,25 @@ describe('a proof by other timings', () => {
     );
   });
 
+  it('counts the related failure as the failure, on both builds', async () => {
+    const related: Behaviour = () => ({
+      outcome: 'missed',
+      why: 'the run had B',
+      other: failure('B'),
+      showsRelated: true,
+    });
+    const fixed = await proveFix(planOf('A'), await environmentOf(always('passed'), related));
+    expect(resultOf(fixed)).toMatch(/^valid: A is gone.* Before the change, the failure occurred in (\d+) of \1 /);
+    const unfixed = await proveFix(planOf('A'), await environmentOf(related, related));
+    expect(resultOf(unfixed)).toMatch(/^invalid: A is still there: it occurred in 1 of 1 attempt\. undefined$/);
+  });
+
+  it('assumes no rate if the old build has another violation in place of the failure', async () => {
+    const crashes: Behaviour = () => ({ outcome: 'missed', why: 'the run ended at crash', other: failure('crash') });
+    const proof = await proveFix(planOf('A'), await environmentOf(always('passed'), crashes));
+    expect(resultOf(proof)).toMatch(/^unknown: A is undecided.* occurred in 0 of /);
+  });
+
   it('says what it assumes without the old build, or takes the rate from a proof that measured it', async () => {
     const rebuilt = await environmentOf(always('failed'), always('passed'));
     const assumed = await proveFix(planProof(seen('A'), { seed: 1, rate: 0.5 }), rebuilt);
