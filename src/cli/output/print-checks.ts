@@ -19,7 +19,7 @@ export function printChecks(checks: readonly CheckResult[], session: Session): v
   for (const check of new Set([...checks.filter(({ checker }) => checker === harm?.checker), ...checks])) {
     session.print(`  ${verdictWord(checkLabelOf(check))} ${checkNameOf(check, checks)}: ${check.summary}`);
     printAnomalies(check.anomalies, session);
-    for (const text of describeMarked(check)) session.print(`    ${text}`);
+    for (const text of describeMarked(check, check.summary)) session.print(`    ${text}`);
   }
   if (restsOnStatusAlone(checks)) session.print(STATUS_ONLY_NOTE);
   const pointer = docsHintForChecks(checks);

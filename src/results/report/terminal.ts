@@ -93,7 +93,9 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     const mark = checkLabelOf(check);
     const sign = listed.includes(check) ? SIGNS[mark] : ' ';
     const head = `${sign} ${checkNameOf(check, run.checks).padEnd(width)}  `;
-    const [first = '', ...others] = [...(listed.includes(check) ? [check.summary] : []), ...describeMarked(check)];
+    const [first = '', ...others] = listed.includes(check)
+      ? [check.summary, ...describeMarked(check, check.summary)]
+      : describeMarked(check);
     lines.push(hangingIndent(head, first, columns).replace(sign, paint[mark](sign)));
     for (const text of others) lines.push(colors.dim(hangingIndent(' '.repeat(head.length), text, columns)));
   }

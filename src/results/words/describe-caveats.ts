@@ -34,16 +34,27 @@ export function describeMark(reason: CaveatCount['reason'], expected?: ExpectedE
   return `${expected ? 'Expected' : EFFECT_WORDS[effect]} because ${because}`;
 }
 
-/** A check's marked findings in sentences, those with the same reason and message once. */
-export function describeMarked(check: RunRecord['checks'][number]): string[] {
+/**
+ * A check's marked findings in sentences, those with the same reason and message once.
+ *
+ * @param above the text right above the sentences. The findings that it tells get only their reason.
+ */
+export function describeMarked(check: RunRecord['checks'][number], above = ''): string[] {
   // The summary of an inconclusive check may have told the finding, with its reason.
   const counts = countMarked([check]).filter(
     ({ times, example }) => check.verdict !== 'unknown' || times > 1 || !check.summary.includes(example.summary),
   );
-  return sumOfCaveats([{ counts, checked: {} }]).counts.map(
-    ({ reason, expected, times, example }) =>
-      `${describeMark(reason, expected)}: ${example.summary}${times > 1 ? ` (and ${grouped(times - 1)} more)` : ''}.`,
-  );
+  const rows = sumOfCaveats([{ counts, checked: {} }]).counts;
+  const isTold = ({ example }: CaveatCount) => above.includes(example.summary);
+  const markOf = ({ reason, expected }: CaveatCount) => describeMark(reason, expected);
+  const more = (times: number) => (times > 0 ? ` (and ${grouped(times)} more)` : '');
+  return [
+    ...[...groupBy(rows.filter(isTold), markOf)].map(([mark, told]) => {
+      const findings = told.length > 1 ? count(told.length, 'finding') : 'finding';
+      return `${mark}: the ${findings} above${more(timesOf(told) - told.length)}.`;
+    }),
+    ...rows.filter((row) => !isTold(row)).map((row) => `${markOf(row)}: ${row.example.summary}${more(row.times - 1)}.`),
+  ];
 }
 
 /**

@@ -48,6 +48,16 @@ it('an inconclusive finding that its summary tells is not told again', () => {
   expect(describeMarked(inconclusive)).toEqual([expect.stringContaining('db-a said full')]);
 });
 
+it('a warning that the summary tells gets only its reason', () => {
+  const warned = { ...excusing('torn 1', 'torn 2', 'cut', 'full'), summary: 'db-a said torn 1; db-a said cut.' };
+  const lines: string[] = [];
+  printChecks([warned], { print: (line = '') => void lines.push(line) } as Session);
+  expect(lines.slice(1, 3)).toEqual([
+    expect.stringMatching(/because .*: the 2 findings above \(and 1 more\)\.$/),
+    expect.stringMatching(/because .*: db-a said full\.$/),
+  ]);
+});
+
 describe('a hunt', () => {
   it('counts what its runs excused, also the unknown ones, and stores one run of each message', async () => {
     const { store } = await smallEnvironment();
