@@ -51,9 +51,13 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
 
   it.skipIf(lacksTool('go'))('does the same in Go', async () => {
     const folder = await runFollowers({ build: 'go' });
-    expectThoughts(
-      await gdbOn(folder, ['--at', 'function:main.apply', ...EARLY.slice(2)], thinks('main.apply', 'index')),
+    const output = await gdbOn(
+      folder,
+      ['--at', 'function:main.apply', ...EARLY.slice(2)],
+      thinks('main.apply', 'index'),
     );
+    expectThoughts(output);
+    expect(output).not.toContain('auto-load');
   });
 
   it.skipIf(lacksTool('go'))('knows the functions, lines and frames of a stripped program in Go', async () => {

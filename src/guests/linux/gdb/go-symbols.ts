@@ -33,6 +33,15 @@ export function goSymbolsFor(program: string): string | undefined {
   return path;
 }
 
+/**
+ * What gdb must be told before it loads a Go program. That names a script in the folder of its compiler, which gdb refuses
+ * to run, with a long warning.
+ */
+export function goSettingsFor(program: string): string[] {
+  const elf = Elf.open(program);
+  return elf?.section('.go.buildinfo') && elf.section('.debug_gdb_scripts') ? ['set auto-load python-scripts off'] : [];
+}
+
 function goSymbols(path: string): Buffer | undefined {
   const elf = Elf.open(path);
   const code = elf?.section('.text');

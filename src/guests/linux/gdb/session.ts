@@ -6,7 +6,7 @@ import { Inspector } from '../inspect/inspector.js';
 import type { NativeProcess } from '../process.js';
 import { Connection } from './connection.js';
 import { ReplayDriver, type ReplayEvent, type ReplayTask } from './driver.js';
-import { goSymbolsFor } from './go-symbols.js';
+import { goSettingsFor, goSymbolsFor } from './go-symbols.js';
 import { launchJson } from './launch-json.js';
 import { GdbServer, type GdbServerContext } from './server.js';
 import { chooseTarget, type Target } from './target.js';
@@ -129,7 +129,8 @@ export class GdbSession {
         [`${node} waits at ${connection.address}. Run these commands in gdb or in your editor:`, ...lines].join('\n'),
       );
     } else {
-      const first = commands.flatMap((command) => ['-iex', command]);
+      // A gdb without Python lacks the setting, which would stop an editor's set-up.
+      const first = [...commands, ...goSettingsFor(onMachine)].flatMap((command) => ['-iex', command]);
       const files = symbols ? ['-e', onMachine, '-s', symbols] : [onMachine];
       connection.start(gdb, ['-q', ...first, '-ex', attach, ...files, ...this.options.args], () =>
         this.restoreSignals(),
