@@ -17,6 +17,9 @@ const BURST = 2;
 /** A counter that restarts in a new term is seldom next seen above its old value by at most this share of it. */
 const SMALL_STEP = 1 / 8;
 
+/** Within this many reports after its counter restarted, a node reports the new term, or the old leader steps down. */
+const TERM_LAG = 4;
+
 /** A report in which a node's counter is lower than in its previous report. */
 export interface CounterDrop {
   /**
@@ -31,12 +34,24 @@ export interface CounterDrop {
   readonly inReplay: boolean;
   /** Whether the new value is small enough to have been counted from zero. */
   readonly isLow: boolean;
+  /**
+   * Whether no change of term can explain the drop: the node had no restart left from its terms so far, and both it and its
+   * leader stayed in that term for {@link TERM_LAG} reports.
+   */
+  isWithinTerm?: boolean;
 }
 
 /** A moment of the run, and how many operations had ended by then. */
 interface Moment {
   readonly us: Micros;
   readonly ended: number;
+}
+
+/** A drop that only a term that no node has reported yet could explain, and how often its node and a leader reported since. */
+interface UnexplainedDrop {
+  readonly drop: CounterDrop;
+  ownReports: number;
+  leaderReports: number;
 }
 
 /** The counter of one process. */
@@ -56,6 +71,8 @@ interface Counter {
    * term that it has missed.
    */
   owed: number;
+  /** An upper bound for {@link owed}: it includes the terms before the first report, and grows only with the term. */
+  restartsLeft: number;
   /** Whether the process has restarted and has entered no new term since, so that it may be replaying its log. */
   replays: boolean;
   /** The latest drop. Cleared once the counter has increased twice. */
@@ -95,7 +112,7 @@ interface Counter {
  * two reports. The evidence for a real commit index is therefore a counter that kept counting in a new term. One term
  * is enough if the value is too high to have been counted from zero. Otherwise, the terms in which it resumed just
  * above its old value are weighed against those in which it dropped. Nor is it a counter if it leaps back to its old value
- * after a drop, or if it drops on a follower and not on its leader.
+ * after a drop, if it drops on a follower and not on its leader, or if it drops in the middle of a term.
  */
 export class CounterResetDetector {
   private readonly counters = new Map<NodeId, Counter>();
@@ -109,6 +126,7 @@ export class CounterResetDetector {
   private readonly leaders = new Map<number, 'dropped' | 'went-on' | undefined>();
   private droppedTwiceInTerm = false;
   private newestTerm = 0;
+  private readonly unexplained = new Map<NodeId, UnexplainedDrop>();
   /**
    * Totals over all intervals between two reports in which a counter increased: the increase, the time, and the
    * operations that ended.
@@ -130,12 +148,14 @@ export class CounterResetDetector {
     const now = { us: timeUs, ended: this.operations.ended };
     if (term > this.newestTerm) {
       this.newestTerm = term;
+      this.unexplained.clear();
       for (const { fresh } of this.counters.values()) if (fresh) fresh.withTerm = true;
     }
     const counter = this.counters.get(node);
     if (counter === undefined || isNewProcess) {
       const blank = { rises: 0, fresh: undefined, ceiling: undefined, kept: false, wentOn: false, resumed: false };
       this.wentOn ||= counter?.wentOn === true;
+      this.unexplained.delete(node);
       const earliest = counter?.changedBefore ?? now;
       const times = { seen: now, changed: earliest, changedBefore: earliest, began: earliest };
       this.counters.set(node, {
@@ -143,6 +163,7 @@ export class CounterResetDetector {
         term,
         ...times,
         owed: counter ? term : 0,
+        restartsLeft: term,
         replays: counter !== undefined,
         unbroken: false,
         ...blank,
@@ -151,7 +172,14 @@ export class CounterResetDetector {
     }
     if (term > counter.term) this.enter(counter, term, now);
     const drop = value < counter.value ? this.drop(counter, value, now) : undefined;
-    if (drop) this.dropped.add(node);
+    const earlier = this.unexplained.get(node);
+    if (earlier) earlier.ownReports++;
+    if (drop) {
+      this.dropped.add(node);
+      if (counter.restartsLeft > 0) counter.restartsLeft--;
+      else if (!earlier && !drop.inReplay && term === this.newestTerm)
+        this.unexplained.set(node, { drop, ownReports: 0, leaderReports: 0 });
+    }
     if (value > counter.value) this.rise(node, counter, value, now);
     counter.changedBefore = counter.changed;
     if (value !== counter.value) counter.changed = now;
@@ -168,6 +196,10 @@ export class CounterResetDetector {
       leader.term,
       leader.fell ? 'dropped' : leader.hadCount && leader.rises > 0 ? 'went-on' : undefined,
     );
+    if (leader.term === this.newestTerm) {
+      for (const each of this.unexplained.values())
+        if (Math.min(++each.leaderReports, each.ownReports) >= TERM_LAG) each.drop.isWithinTerm = true;
+    }
     if (!leader.unbroken || !(leader.kept || leader.resumed) || leader.term < this.newestTerm) return;
     // Wait for the follower's next report, which may bring the term that the drop belongs to.
     leader.wentOn ||= [...this.counters.values()].some(
@@ -186,6 +218,7 @@ export class CounterResetDetector {
    * @param wasTruncated whether a log has become shorter with such a drop
    */
   explains(drops: readonly CounterDrop[], wasTruncated: boolean): boolean {
+    if (drops.some(({ isWithinTerm }) => isWithinTerm)) return false;
     // A leader's restart may go unseen, so drops on followers alone need a second sign.
     const leaders = [...this.leaders.values()];
     const hasSign = wasTruncated || this.droppedTwiceInTerm || leaders.filter((each) => each === 'went-on').length > 1;
@@ -213,6 +246,7 @@ export class CounterResetDetector {
     this.wentOn ||= counter.wentOn;
     counter.wentOn = false;
     counter.owed += term - counter.term;
+    counter.restartsLeft += term - counter.term;
     counter.formerTerm = counter.term;
     counter.term = term;
     counter.unbroken = counter.fresh === undefined;
@@ -260,7 +294,7 @@ export class CounterResetDetector {
       if (counter.resumed) this.resumers.set(counter.term, new Set(this.resumers.get(counter.term)).add(node));
       counter.ceiling = undefined;
     }
-    if (counter.rises >= SETTLED_RISES) counter.owed = 0;
+    if (counter.rises >= SETTLED_RISES) counter.owed = counter.restartsLeft = 0;
     this.risen.by += value - counter.value;
     this.risen.us += now.us - counter.seen.us;
     this.risen.ended += now.ended - counter.seen.ended;

@@ -149,3 +149,21 @@ it('small drops on followers alone are a violation with a second sign', () => {
   expect(judge([leader, '1:0 1:2 4:2 4:0 4:1 4:0'])).toMatchObject(VIOLATION);
   expect(judge(['1:0 1:2 L2:3 L2:3 L4:4', '1:0 1:2 2:2 2:2 4:0'])).toMatchObject(VIOLATION);
 });
+
+describe('followers that fall twice in the first term, and stay at 0 until the next', () => {
+  const judgeAfter = (polls: number) => {
+    const follower = `0:0 1:1 1:0 1:16 1:0 ${'1:0 '.repeat(polls)} 2:1 2:0 2:0`;
+    return judge([`0:0 L1:1 L1:6 L1:16 L1:16 ${'L1:16 '.repeat(polls)} L2:1 L2:1 L2:1`, follower, follower]);
+  };
+
+  it('are a violation if they and their leader stay in that term', () => {
+    const result = judgeAfter(5);
+    expect(result).toMatchObject(VIOLATION);
+    expect(result.summary).not.toContain('counter');
+    expect(result.anomalies[0]?.title).toBe('n2 went back from commit index 1 to 0 at 0.570 s');
+  });
+
+  it('may be a counter if the next term is reported soon', () => {
+    expect(judgeAfter(2)).toMatchObject(NOTE);
+  });
+});
