@@ -122,7 +122,9 @@ describe('a failure that a campaign found', () => {
   it('leaves its schedule, and says that it gave up, if the time suffices for no try', async () => {
     const { shrink } = await foundOn(simBackend);
     const unstoredFile = join(temporaryFolder(), 'left.json');
-    const { gaveUp, unstored } = await shrink({ unstoredFile, leftMs: () => 0 });
+    let ranOut = 0;
+    const { gaveUp, unstored } = await shrink({ unstoredFile, leftMs: () => 0, onOutOfBudget: () => ranOut++ });
+    expect(ranOut).toBe(1);
     expect(gaveUp).toBe('Shrinking gave up: time ran out before any schedule showed the failure again.');
     expect(unstored).toMatch(/assay replay .*left.json/);
     const replayed = await performTrial(await readScheduleFile(unstoredFile), {

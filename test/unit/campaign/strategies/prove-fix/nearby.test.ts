@@ -136,6 +136,17 @@ describe('a proof by other timings', () => {
     expect(resultOf(proof)).toMatch(/^unknown: A is undecided.* occurred in 0 of /);
   });
 
+  it('assumes a rate for a schedule that passes on the old build only if that build has no hash', async () => {
+    const proved = async (programHash: string | undefined) => {
+      const options = { ...OLD, schedule: { shows: failure('A'), faults: [] } };
+      const found = seenFailureOf('hunt', [{ failure: failure('A'), options, failedOn: { programHash, options: {} } }]);
+      const plan = { ...planProof(found, { seed: 1 }), systemOptions: FIX };
+      return resultOf(await proveFix(plan, await environmentOf(always('passed'), always('passed'))));
+    };
+    expect(await proved('code:a')).toMatch(/^unknown: A is undecided.* occurred in 0 of /);
+    expect(await proved(undefined)).toContain('the failed run no longer fails');
+  });
+
   it('says what it assumes without the old build, or takes the rate from a proof that measured it', async () => {
     const rebuilt = await environmentOf(always('failed'), always('passed'));
     const assumed = await proveFix(planProof(seen('A'), { seed: 1, rate: 0.5 }), rebuilt);
