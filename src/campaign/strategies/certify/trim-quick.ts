@@ -14,7 +14,8 @@ const RATE = 40;
 
 /**
  * Where traitors are tolerated, all nodes send to each other, and a run costs over twice as much. The main workload then
- * keeps its faults at a lower rate. The others keep their rate for a shorter time, which saves more, because requests share batches.
+ * keeps its faults at a lower rate, except in its run with all nemeses, which finds bugs that the varied runs miss.
+ * The others keep their rate for a shorter time, which saves more, because requests share batches.
  */
 const BYZANTINE = { rate: 20, timeLimitMs: 30_000 } as const;
 
@@ -36,9 +37,11 @@ export function trimPlannedRuns(
   const { options, catalogue, backend, traits, system, systemOptions, nodes } = place;
   const isByzantine = Boolean(byzantinePromiseOf(system, systemOptions, nodes)?.traitors);
   const main = steps[0]?.options.workload;
+  const ofMain = steps.filter((step) => step.options.workload === main && isBuiltIn(step, catalogue));
+  const mostNemeses = Math.max(...ofMain.map((step) => step.options.nemeses.length));
   const leftOut = new Set<string>();
   const trimmed = steps.flatMap((step): RequiredRun[] => {
-    const { workload } = step.options;
+    const { workload, nemeses } = step.options;
     if (!isBuiltIn(step, catalogue)) return [step];
     if (!traits.virtualTime) {
       if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(place)) return [step];
@@ -49,7 +52,8 @@ export function trimPlannedRuns(
     }
     // The last run of a workload has all nemeses.
     if (workload !== main && step !== steps.findLast((each) => each.options.workload === workload)) return [];
-    if (isByzantine && workload === main) return [withRateCap(BYZANTINE.rate, step, options)];
+    if (isByzantine && workload === main)
+      return [withRateCap(nemeses.length === mostNemeses ? RATE : BYZANTINE.rate, step, options)];
     return [withRateCap(RATE, isByzantine ? shortened(step, place) : step, options)];
   });
   return { steps: trimmed, leftOut: [...leftOut] };

@@ -32,6 +32,10 @@ describe('the profile quick', () => {
   it("halves the main workload's rate and the others' time for a system that tolerates traitors", async () => {
     const { runsOf } = await plan({ system: 'pbft', nodes: 4, systemOptions: {} });
     expect(runsOf('register')[0]?.options).toMatchObject({ rate: 20, timeLimitMs: 60_000 });
+    const faster = runsOf('register').filter(({ options }) => options.rate === 40);
+    expect(faster.map(({ options }) => options.nemeses.map(({ name }) => name))).toEqual([
+      expect.arrayContaining(['byzantine', 'clock', 'kill', 'partition']),
+    ]);
     expect(runsOf('append')).toMatchObject([{ options: { rate: 40, timeLimitMs: 30_000 } }]);
   });
 
