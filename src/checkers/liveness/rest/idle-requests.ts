@@ -105,7 +105,7 @@ export class IdleRequestChecker {
   private observeLost({ node, request, isToMany }: Extract<QuiescenceEvent, { kind: 'lost' }>): void {
     const { current } = this;
     const { spareNodes, promisesEachAnswer } = this.options;
-    if (isToMany || !promisesEachAnswer) this.silent.add(node);
+    if (!promisesEachAnswer || (isToMany && !current)) this.silent.add(node);
     if (!current || !promisesEachAnswer || (isToMany && current.silent.add(node).size <= spareNodes)) return;
     current.unanswered ??= { rule: 'unanswered-request', said: `${node} did not answer ${request}` };
   }
@@ -122,6 +122,8 @@ export class IdleRequestChecker {
       const problem = current.unanswered ?? current.found ?? this.problemAtEnd(current);
       this.problems = problem ? [...this.problems, { ...problem, requests: current.requests }] : [];
       if (!problem) this.passed.add(current.exam);
+      // More silent nodes have failed the try, which is then repeated.
+      if (current.silent.size <= this.options.spareNodes) for (const node of current.silent) this.silent.add(node);
       this.current = undefined;
     }
   }
