@@ -32,7 +32,10 @@ export interface WatchedTry extends TryResult {
   readonly awaited?: readonly AwaitedLocation[] | undefined;
   /** The failure's present name, if an older version gave it another. */
   readonly renamed?: FailureId | undefined;
-  /** Whether the run has the related failure, which the same bug shows if other operations follow. */
+  /**
+   * Whether the run has a lost write where the failure is a stale read. The reverse does not count: stale reads of another
+   * bug would make a rare lost write seem common, and a proof would stop too early.
+   */
   readonly showsRelated?: boolean | undefined;
   /** How this run has shown the failure. */
   readonly told?: HeadlineAndStory | undefined;
@@ -80,7 +83,7 @@ export class TryWatch {
     const tried = judgeTry(record, runEvents, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
     const finding = findingOf(record.checks, failure);
-    const related = relatedFailure(failure);
+    const related = failure.rule === 'stale-read' ? relatedFailure(failure) : undefined;
     const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: runEvents.startUs }));
     const mayHaveMoved = schedule?.faults.some(({ at }) => at) && isOfOtherProgram(schedule, record.facts);
     return {

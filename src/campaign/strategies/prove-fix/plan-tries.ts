@@ -103,9 +103,7 @@ async function shrunkFirst(
   const further = `npx --no assay shrink ${story?.runId ?? found.id} --budget 10m`;
   const advice = ` If the attempts take too long, run \`${further}\`, and pass the shrunk run to prove-fix.`;
   if (shrunk && shrunk.failure.rule !== failure.rule)
-    onPlan?.(
-      `${nameOf(failure)}: its shrunk run shows ${nameOf(shrunk.failure)}. An attempt fails if it shows either.`,
-    );
+    onPlan?.(`${nameOf(failure)}: its shrunk run shows ${nameOf(shrunk.failure)}, so the attempts look for that.`);
   else if (gaveUp) onPlan?.(isOutOfBudget ? gaveUp + advice : gaveUp);
   return shrunk;
 }

@@ -209,10 +209,13 @@ describe('a try', () => {
     expect(judgeTry(record, eventsLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
   });
 
-  it('tells whether it has the related failure, also after another violation', () => {
+  it('takes a lost write for a stale read, also after another violation, but not the reverse', () => {
     const having = (kind: string) => runWith([CRASHED, check(LOST.checker, { anomalies: [anomaly(kind)] })]);
-    const shown = ['stale-read', 'phantom-read'].map((kind) => new TryWatch(RUN, LOST).conclude(having(kind)));
-    expect(shown.map(({ showsRelated }) => showsRelated)).toEqual([true, undefined]);
+    const counts = (rule: string, shown: string) =>
+      new TryWatch(RUN, { ...LOST, rule }).conclude(having(shown)).showsRelated;
+    expect(counts('stale-read', 'lost-write')).toBe(true);
+    expect(counts('stale-read', 'phantom-read')).toBeUndefined();
+    expect(counts('lost-write', 'stale-read')).toBeUndefined();
   });
 
   it("counts beside another sanitizer's report, but not beside another crash", () => {
