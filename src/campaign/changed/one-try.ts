@@ -16,7 +16,7 @@ import {
   showsFailure,
 } from '../../results/verdict/failure.js';
 import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
-import { relatedFailure } from '../../results/verdict/related-failure.js';
+import { alsoCountedAs } from '../../results/verdict/related-failure.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import { RunEvents } from '../../run/record/run-events.js';
 import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
@@ -32,10 +32,7 @@ export interface WatchedTry extends TryResult {
   readonly awaited?: readonly AwaitedLocation[] | undefined;
   /** The failure's present name, if an older version gave it another. */
   readonly renamed?: FailureId | undefined;
-  /**
-   * Whether the run has a lost write where the failure is a stale read. The reverse does not count: stale reads of another
-   * bug would make a rare lost write seem common, and a proof would stop too early.
-   */
+  /** Whether the run has a related failure that counts as this one, by {@link alsoCountedAs}. */
   readonly showsRelated?: boolean | undefined;
   /** How this run has shown the failure. */
   readonly told?: HeadlineAndStory | undefined;
@@ -83,7 +80,7 @@ export class TryWatch {
     const tried = judgeTry(record, runEvents, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
     const finding = findingOf(record.checks, failure);
-    const related = failure.rule === 'stale-read' ? relatedFailure(failure) : undefined;
+    const related = alsoCountedAs(failure);
     const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: runEvents.startUs }));
     const mayHaveMoved = schedule?.faults.some(({ at }) => at) && isOfOtherProgram(schedule, record.facts);
     return {

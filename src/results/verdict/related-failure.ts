@@ -9,6 +9,14 @@ export function relatedFailure({ rule, checker }: FailureId): FailureId | undefi
   return other && checker === 'linearizability' && MISSED_WRITE.includes(rule) ? { rule: other, checker } : undefined;
 }
 
+/**
+ * The related failure, if a proof counts it as this one. A lost write counts as a stale read, but not the reverse: stale
+ * reads of another bug would make a rare lost write seem common, and the proof would stop too early.
+ */
+export function alsoCountedAs(failure: FailureId): FailureId | undefined {
+  return failure.rule === 'stale-read' ? relatedFailure(failure) : undefined;
+}
+
 /** Tells the user that a run was shrunk to the related failure. */
 export function describeRelated(wanted: FailureId, shown: FailureId): string {
   const difference = 'The two violations differ only in whether a later operation sees the write.';

@@ -3,6 +3,7 @@ import { differsAtAll } from '../../../core/kernel/program-hash.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
+import { alsoCountedAs } from '../../../results/verdict/related-failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
@@ -74,7 +75,10 @@ function orMissing(error: unknown): string {
   throw error;
 }
 
-/** Undefined if there is nothing to shrink. Shards do not, because each could come to another schedule. */
+/**
+ * Undefined if there is nothing to shrink, or if the shrunk run shows a failure that the attempts would not count. Shards
+ * do not shrink, because each could come to another schedule.
+ */
 async function shrunkFirst(
   { unshrunk, failure, options }: FailureToTry,
   { catalogue, store, signal, budget, shard, jobs = 1, onPlan, onProgress }: NearbyEnvironment,
@@ -102,8 +106,12 @@ async function shrunkFirst(
   const shrunk = story && (await failureInRun(store.open(story.runId), failure));
   const further = `npx --no assay shrink ${story?.runId ?? found.id} --budget 10m`;
   const advice = ` If the attempts take too long, run \`${further}\`, and pass the shrunk run to prove-fix.`;
-  if (shrunk && shrunk.failure.rule !== failure.rule)
-    onPlan?.(`${nameOf(failure)}: its shrunk run shows ${nameOf(shrunk.failure)}, so the attempts look for that.`);
-  else if (gaveUp) onPlan?.(isOutOfBudget ? gaveUp + advice : gaveUp);
-  return shrunk;
+  if (!shrunk || shrunk.failure.rule === failure.rule) {
+    if (gaveUp) onPlan?.(isOutOfBudget ? gaveUp + advice : gaveUp);
+    return shrunk;
+  }
+  const counts = shrunk.failure.rule === alsoCountedAs(failure)?.rule;
+  const consequence = counts ? 'An attempt fails if it shows either.' : 'So the attempts repeat the longer run.';
+  onPlan?.(`${nameOf(failure)}: its shrunk run shows ${nameOf(shrunk.failure)}. ${consequence}`);
+  return counts ? shrunk : undefined;
 }
