@@ -5,6 +5,7 @@ import type { AssertionType } from '../../core/history/assertions.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import type { TestedSetup } from '../../results/store/setup.js';
 import { checkOfFailure, type FailureId, isFindingOf, sameName } from '../../results/verdict/failure.js';
+import { hasJudgedNothing } from '../../results/verdict/marks.js';
 import { EXCUSE_RULES } from '../../results/verdict/reasons.js';
 
 /** The adapter has withdrawn a promise, and the system does what it did before. */
@@ -31,12 +32,12 @@ export function whyUnchecked(
   const own = checkOfFailure(checks, failure);
   // A run lists this check only if it has found something.
   if (!own) return sameName(failure.checker, LIVELOCK_CHECK) ? undefined : `the check ${failure.checker} did not run`;
-  const { checker, caveat, isPartial, summary, marked = [] } = own;
+  const { checker, summary, marked = [] } = own;
   const waived = marked.find(
     (anomaly) => WAIVED.includes(anomaly.reason) && isFindingOf(failure, { checker, anomaly }),
   );
   if (waived) return `the failure occurred, but ${EXCUSE_RULES[waived.reason].because}`;
-  return caveat === 'not-judged' && !isPartial
+  return hasJudgedNothing(own)
     ? `the check ${checker} did not judge the run (${summary.replace(/^Not checked: |\.$/g, '')})`
     : undefined;
 }

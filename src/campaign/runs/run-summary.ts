@@ -26,6 +26,7 @@ import { workloadNamesOf } from '../../results/store/workload-choice.js';
 import { failedWorkloadsOf } from '../../results/verdict/failed-workloads.js';
 import { type FailureId, firstFailureOf } from '../../results/verdict/failure.js';
 import { causeNameOf, verdictSentences } from '../../results/verdict/findings.js';
+import { hasJudgedNothing } from '../../results/verdict/marks.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import { pluginArgument, replayCommand, workloadArgument } from '../../run/record/replay-command.js';
 import type { WatchedTry } from '../changed/one-try.js';
@@ -147,7 +148,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
   const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
   const [workloads, failedWorkloads] = [workloadNamesOf(run.options), failedWorkloadsOf(run)];
   const isJudged = (name: string): boolean =>
-    run.checks.some(({ workload, caveat, isPartial }) => workload === name && (caveat !== 'not-judged' || isPartial));
+    run.checks.some((check) => check.workload === name && !hasJudgedNothing(check));
   // A run that failed before any workload was judged must still appear in the grid.
   const judged = workloads.filter(isJudged);
   return {

@@ -1,4 +1,4 @@
-import type { Caveat, Verdict } from '../../core/contracts/checker.js';
+import { type Caveat, type CheckResult, NOT_TESTED, type Verdict } from '../../core/contracts/checker.js';
 import { enumerated } from '../../core/kernel/count.js';
 
 /** The label shown before a check: its verdict, or the caveat of a valid check. */
@@ -21,6 +21,13 @@ const TOLD_BY_SUMMARY: readonly (readonly [RegExp, Caveat])[] = [
 export function checkLabelOf({ verdict, caveat, summary }: Omit<Check, 'checker'>): CheckLabel {
   if (verdict !== 'valid') return verdict;
   return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
+}
+
+/** Whether a valid check had nothing to judge. One that warns says so by a fact, because a check has only one caveat. */
+export function hasJudgedNothing(
+  check: Pick<Check, 'caveat'> & Pick<CheckResult, 'facts'> & { readonly isPartial?: boolean | undefined },
+): boolean {
+  return check.caveat === 'warning' ? NOT_TESTED in check.facts : check.caveat === 'not-judged' && !check.isPartial;
 }
 
 /** A check's name among those of its run: "linearizability", or with several workloads "linearizability (append)". */

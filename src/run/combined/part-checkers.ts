@@ -1,8 +1,9 @@
-import { type Checker, type CheckResult, classOf } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, classOf, NOT_TESTED } from '../../core/contracts/checker.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { isOperation, type Operation, type ProcessId, type RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isPromise } from '../../core/kernel/thrown.js';
+import { hasJudgedNothing } from '../../results/verdict/marks.js';
 import type { KeySpace } from './key-space.js';
 
 /** A workload gets a warning if so many of its last operations had no answer. */
@@ -63,11 +64,12 @@ function withoutVeto(result: CheckResult): CheckResult {
 
 /** The checks of liveness judge the cluster as a whole, so the other workloads may hide that this one is not served. */
 function stuckWarning(name: string, unanswered: number, result: CheckResult): Partial<CheckResult> {
-  const { verdict, caveat } = withoutVeto(result);
-  if (verdict !== 'valid') return {};
+  const check = withoutVeto(result);
+  if (check.verdict !== 'valid') return {};
   const stuck = `The last ${unanswered} operations of ${name} had no answer. To judge that, pass --workload ${name}.`;
   // A workload that was not checked must not come to count as checked.
-  return { caveat: caveat === 'not-judged' ? caveat : 'warning', summary: `${stuck} ${result.summary}` };
+  const untested = hasJudgedNothing(check) && { [NOT_TESTED]: `too few operations of ${name} had an answer` };
+  return { caveat: 'warning', summary: `${stuck} ${result.summary}`, facts: { ...result.facts, ...untested } };
 }
 
 /** @throws AssayError `plugin` if there are none */

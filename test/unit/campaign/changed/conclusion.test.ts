@@ -121,6 +121,7 @@ describe('an attempt counts', () => {
       check(LOST.checker, { marked: [{ ...anomaly(kind), reason }] });
     expect(why(check('other'))).toBe('the check linearizability did not run');
     expect(why(idle)).toBe('the check linearizability did not judge the run (nobody read)');
+    expect(why({ ...idle, caveat: 'warning', facts: { notTested: 'no answer' } })).toContain('did not judge the run');
     expect(why(marked(LOST.rule, 'lossy-design'))).toMatch(/^the failure occurred, but the adapter says/);
     for (const own of [{ ...idle, isPartial: true }, marked('other', 'lossy-design'), marked(LOST.rule, 'unsynced')])
       expect(why(own)).toBeUndefined();

@@ -5,12 +5,15 @@ import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { Workload, WorkloadRun } from '../../../../src/core/contracts/workload.js';
 import type { Operation } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { countProperties } from '../../../../src/results/properties/count.js';
+import { describeCaveats, hasJudgedNothing } from '../../../../src/results/verdict/marks.js';
 import { findSystem, findWorkload, loadCatalogue, pluginNamesOf } from '../../../../src/run/catalogue/catalogue.js';
 import { combineWorkloads, sharingWith, workloadsOf } from '../../../../src/run/catalogue/combined-workloads.js';
 import { parseOptions } from '../../../../src/run/catalogue/parse-options.js';
 import type { CombinedRun } from '../../../../src/run/combined/combined-run.js';
 import { combinedWorkload } from '../../../../src/run/combined/combined-workload.js';
 import { workloadArgument } from '../../../../src/run/record/replay-command.js';
+import { runWith } from '../../results/verdict/sample-runs.js';
 
 const catalogue = await loadCatalogue(undefined);
 const raft = findSystem({ system: 'raft' }, catalogue);
@@ -179,7 +182,7 @@ describe('each of several workloads', () => {
   });
 
   it.each(['register', 'append', 'lock', 'transfer', 'watch', 'list-append', 'rw-register', 'long-fork'])(
-    'is not checked if none of its many operations had an answer: %s',
+    'warns, and is not checked, if none of its many operations had an answer: %s',
     async (name) => {
       const run = start(combinedWorkload([builtIn(name), own('other', { checkers: () => checkersOf({}) })]));
       const checkers = run.checkers().filter(({ workload }) => workload === name);
@@ -187,7 +190,10 @@ describe('each of several workloads', () => {
         for (const kind of ['invoke', 'info'] as const)
           for (const checker of checkers) checker.observe({ ...operation, kind, timeUs: process, process });
       const results = await Promise.all(checkers.map((checker) => checker.conclude(1000)));
-      expect(results[0]).toMatchObject({ caveat: 'not-judged', summary: expect.stringContaining('had no answer') });
+      expect(describeCaveats(results)[0]).toMatch(/^Warning from .* had no answer\. To judge that, pass --workload/);
+      expect(results.slice(0, 1).filter(hasJudgedNothing)).toHaveLength(1);
+      const outcomes = countProperties(runWith(results.slice(0, 1))).flatMap(({ runs }) => Object.keys(runs));
+      expect(new Set(outcomes)).toEqual(new Set(['unchecked']));
       expect(results.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
     },
   );
