@@ -26,8 +26,9 @@ const MOST_NAMED = 4;
 /** About one line of the page. */
 const LONGEST_FAULTS = 130;
 
-/** With these, a certification can test less than its profile. Its command has them only if they differ from the default. */
-const FLAGS_OF_SCOPE = /(?<= )--(?:(?:varied-runs|workload) \S+|plugins none\b)/g;
+/** With these, a certification can test less than its profile. Its command has them only if they replace a default or a drawn value. */
+const FLAGS_OF_SCOPE =
+  /(?<= )--(?:(?:varied-runs|workload|concurrency|rate|recovery|operation-timeout) \S+|plugins none\b)/g;
 
 interface Answer {
   readonly name: string;

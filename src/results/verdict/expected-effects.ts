@@ -25,7 +25,7 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     case 'stalled-disk':
       return 'disk-exit';
     case 'no-member':
-      if (isExit) return /\bremoved\b/i.test(message) ? 'removed-exit' : undefined;
+      if (isExit) return namesRemoval(message) ? 'removed-exit' : undefined;
       return message === WIPED ? 'wiped-member' : undefined;
     case 'timer-fault':
       return 'skewed-timer';
@@ -37,6 +37,13 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     default:
       return undefined;
   }
+}
+
+/** "this member was removed", but not "segment was removed". */
+function namesRemoval(message: string): boolean {
+  return (
+    /\bremoved\b/i.test(message) && /\b(member|node|peer|server|replica|cluster|configuration|\w*self)/i.test(message)
+  );
 }
 
 /** A wrong checksum after a failed write or a power failure shows that the server does not recover from a torn record. */

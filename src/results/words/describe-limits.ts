@@ -6,6 +6,7 @@ const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
 const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
 const TEMPORARY = /\.te?mp(\/|$)/;
 const INSTALLS = /\b(install|handle) (full )?snapshot$/;
+const SNAPSHOT_SENT = /^snapshot installed|behind the leader's snapshot/;
 
 /**
  * Says that the runs were too short for the nodes' limits on logs and snapshots. Only the names of files and functions tell
@@ -30,12 +31,12 @@ export function describeLimits({
       ({ name, reach }) => reach !== 'unsure' && INSTALLS.test(wordsOf(withoutParameters(name))),
     ) ?? [];
   // The nodes' messages and traces are better evidence than names.
-  const hadSnapshot = reach?.classes.some(({ name, times }) => times > 0 && /snapshot/i.test(name));
+  const reached = (point: RegExp) => reach?.classes.some(({ name, times }) => times > 0 && point.test(name));
   const gaps = [
     hasLog &&
       !namesAny(ofLastingFiles, OF_LOG) &&
       'no log rotation (no running node created, replaced or shortened a file that is named like a log)',
-    !hadSnapshot &&
+    !reached(installers.length > 0 ? SNAPSHOT_SENT : /snapshot/i) &&
       (installers.length > 0
         ? installers.every(({ reach }) => reach === 'never') &&
           'no snapshot installation (no function with such a name was seen to run)'

@@ -312,6 +312,17 @@ it('no snapshot is said to be missing once the messages have shown one', () => {
   expect(limitsWith(1)).not.toContain('no snapshot');
 });
 
+it('a restart from a snapshot is not taken for its installation', () => {
+  const limitsAfter = (name: string) =>
+    describeLimits({
+      fileOperations: { 'sync:wal': { seen: 1, crashes: 0 } },
+      functions: { functions: [{ name: 'installSnapshot', reach: 'never' }] } as CampaignRecord['functions'],
+      reach: { runs: 1, classes: [{ name, times: 1 }] } as CampaignRecord['reach'],
+    });
+  expect(limitsAfter('restart from a snapshot')).toContain('no snapshot installation');
+  expect(limitsAfter('snapshot installed, log dropped')).not.toContain('no snapshot');
+});
+
 describe('the page of a valid campaign', () => {
   const under = (kind: string, confirmed: number, fields: Partial<CampaignRun> = {}): CampaignRun => ({
     ...run,

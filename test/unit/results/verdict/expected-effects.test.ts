@@ -24,6 +24,8 @@ it.each<[string, MarkReason, string, string | undefined]>([
   ['crashes', 'bad-disk', 'exit code 1', undefined],
   ['own-assertions', 'bad-disk', 'no space left on device', undefined],
   ['crashes', 'no-member', 'this member was removed from the cluster', 'removed-exit'],
+  ['crashes', 'no-member', 'removed ourself, shutting down', 'removed-exit'],
+  ['crashes', 'no-member', 'fatal: segment was removed', undefined],
   ['crashes', 'no-member', 'cannot join the cluster', undefined],
   ['crashes', 'traitor', 'index out of range', undefined],
   ['reported-status', 'traitor', '', 'treason'],
