@@ -28,8 +28,10 @@ const ISOLATION: Readonly<Record<IsolationLevel, string>> = {
 /** Names that no table describes, by the chapter that says more. */
 const OTHER_NAMES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '20-checks': {
-    'early-or-late-timer':
-      'a timer of a node fired earlier or later than its timeouts allow. It is no violation if a fault had paused the node or changed its clock, or if the trace ends too soon to rule that out.',
+    'leader log':
+      'the unit in which Leader Completeness is counted: the log of a new leader, which must have every entry that was committed before. The first leader of a run is not counted.',
+    'accepted new view':
+      "the unit in which PBFT's view changes are counted: one replica has entered a new view. One view change counts once for each replica that follows it.",
   },
   '08-hunt': {
     'standard-scenarios': 'the source of the first runs of a hunt, which play the standard fault scenarios.',
