@@ -119,6 +119,8 @@ function acknowledgedBy(message: PartialMessage, leader: NodeView): number | und
  */
 export class GroupWire implements RaftWire {
   onEvent: ((event: WireEvent) => void) | undefined;
+  /** How many entries the messages of all groups have carried, each as often as it was sent. */
+  entriesSent = 0;
   private readonly views = new Map<string | undefined, ClusterView>();
   private readonly groupOf = new WeakMap<PartialMessage, string | undefined>();
   private noted: PartialMessage[] = [];
@@ -135,8 +137,9 @@ export class GroupWire implements RaftWire {
   }
 
   note(message: PartialMessage, group?: string): void {
-    if (message.type === 'AppendEntries' && (message.entryCount ?? message.entries?.length))
-      this.lastWithEntries = group;
+    const entries = (message.type === 'AppendEntries' && (message.entryCount ?? message.entries?.length)) || 0;
+    if (entries > 0) this.lastWithEntries = group;
+    this.entriesSent += entries;
     this.groupOf.set(message, group);
     this.noted.push(message);
   }

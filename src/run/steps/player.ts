@@ -24,6 +24,12 @@ import { playStep } from './steps.js';
 /** How often a script is tried with other roles, beyond once for each of its ways. */
 const RETRIES = 4;
 
+/**
+ * A way is not repeated if its attempt made the nodes send so many entries. A server that resends its log on every
+ * heartbeat would spend minutes of CPU time on one case.
+ */
+const MOST_ENTRIES_SENT = 20_000;
+
 const POLL_US = usFromMs(20);
 
 interface PlayerContext extends StageContext, OperationsContext, Pick<Actor, 'whyNoRivals'> {
@@ -77,19 +83,25 @@ export class ScriptPlayer {
       .filter((script) => faultsOfScript(script).every((kind) => faults.kinds.includes(kind)))
       .map((script) => ({ script, isInDoubt: false }));
     const stalls: Outcome[] = [];
+    const { wire } = this.context;
+    // A way that was left out for its cost keeps the case from being ruled out.
+    let hasSpared = false;
     // The messages that wait give the harm more ways to show.
     this.stage.isLossy = false;
     for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
       const { script } = way;
+      const sentBefore = wire.entriesSent;
       const { design, ...outcome } = await this.attempt(faults, random, (actor, cast) =>
         this.follow(script, actor, cast),
       );
       if (outcome.step === undefined || this.context.signal.aborted) return outcome;
       stalls.push(outcome);
-      if (design === undefined || (design === 'likely' && !way.isInDoubt))
-        ways.push({ script, isInDoubt: way.isInDoubt || design === 'likely' });
+      const mayPass = design === undefined || (design === 'likely' && !way.isInDoubt);
+      const isCostly = wire.entriesSent - sentBefore > MOST_ENTRIES_SENT;
+      hasSpared ||= mayPass && isCostly;
+      if (mayPass && !isCostly) ways.push({ script, isInDoubt: way.isInDoubt || design === 'likely' });
       if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
-      if (ways.length === 0) return outcome;
+      if (ways.length === 0 && !hasSpared) return outcome;
     }
     const last = stalls.findLast(({ result }) => result === 'not-reached') ?? stalls.at(-1);
     return last

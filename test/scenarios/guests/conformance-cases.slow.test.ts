@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { raftSteps } from '../../../src/core/contracts/raft-steps.js';
 import { withNemesisOptions } from '../../../src/core/contracts/scenario-steps.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
 import { CONFORMANCE_CASES, stepsByLot } from '../../../src/scenarios/conformance/index.js';
 import { caseSteps, playCase, playSteps } from '../../support/cases.js';
 
@@ -65,6 +66,25 @@ it('a step that stalls is named with its reason, and changes no verdict', async 
   expect(verdict).toBe('valid');
   expect(cases).toMatchObject([{ result: 'not-reached', step: 'S3 is elected by S2', reason: 'S3 is refused' }]);
 });
+
+it.each([
+  [1, 5],
+  [500, 1],
+])(
+  'a script that stalls after %i entries, which the leader keeps resending, has this many attempts: %i',
+  async (entries, times) => {
+    const script = `S1 commits ${entries} with S2; S3 is elected by S2`;
+    let [attempts, wasElecting] = [0, false];
+    const onEvent = (event: RunEvent): void => {
+      if (event.kind !== 'fault' || event.phase !== 'inject' || event.fault.kind !== 'cut') return;
+      const isElecting = /is elected/.test(event.fault.step ?? '');
+      if (isElecting && !wasElecting) attempts++;
+      wasElecting = isElecting;
+    };
+    const { cases } = await playSteps(server(), raftSteps(script), { onEvent });
+    expect([cases?.[0]?.result, attempts]).toEqual(['not-reached', times]);
+  },
+);
 
 it.each([3, 5])('steps by lot elect many leaders among %i correct servers', async (nodes) => {
   const { verdict, cases } = await playSteps(server(), stepsByLot(nodes, ['kill', 'power', 'pause']));
