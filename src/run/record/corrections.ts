@@ -2,6 +2,7 @@ import { VARY_PAUSES_AFTER_MS } from '../../backends/ask-leader.js';
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { REVISIONS, type RevisedBehaviour, runHas } from '../../core/contracts/revisions.js';
 import { isHashOfGuests } from '../../core/kernel/program-hash.js';
 import { usFromMs } from '../../core/kernel/units.js';
@@ -356,6 +357,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how long a scripted scenario waits for service after it has stopped too many nodes',
     affects: ({ options: { nemeses } }) =>
       ['end', 'served'].every((until) => nemeses.some(({ options }) => options.until === until)),
+  },
+  {
+    revision: 32,
+    what: 'whether a script is tried again after an attempt in which the nodes kept resending their logs',
+    affects: ({ options }) => options.nemeses.some(({ name }) => name === RAFT_STEPS),
   },
 ];
 

@@ -86,6 +86,13 @@ it.each([
   },
 );
 
+it('a way that was too costly to repeat keeps a script from being ruled out', async () => {
+  const impossible = 'hold the pre-vote from S2 to S3';
+  const resultOf = async (script: string) => (await playSteps(server(), raftSteps(script))).cases?.[0]?.result;
+  expect(await resultOf(impossible)).toBe('ruled-out');
+  expect(await resultOf(`S1 commits 500 with S2; S3 is elected by S2; or; ${impossible}`)).toBe('not-reached');
+});
+
 it.each([3, 5])('steps by lot elect many leaders among %i correct servers', async (nodes) => {
   const { verdict, cases } = await playSteps(server(), stepsByLot(nodes, ['kill', 'power', 'pause']));
   expect(verdict).toBe('valid');
