@@ -28,7 +28,7 @@ const LONGEST_FAULTS = 130;
 
 /** With these, a certification can test less than its profile. Its command has them only if they replace a default or a drawn value. */
 const FLAGS_OF_SCOPE =
-  /(?<= )--(?:(?:varied-runs|workload|concurrency|rate|recovery|operation-timeout) \S+|plugins none\b)/g;
+  /(?<= )--(?:assay-)?(?:(?:varied-runs|workload|concurrency|rate|recovery|operation-timeout) \S+|plugins none\b)/g;
 
 interface Answer {
   readonly name: string;

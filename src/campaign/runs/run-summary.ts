@@ -162,14 +162,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     ...(failure && { failure }),
     ...(why && { doubt: why }),
     ...(run.reproduced !== undefined && { reproduced: run.reproduced }),
-    checks: run.checks.map(({ checker, workload, verdict, caveat, summary, anomalies: [worst] }) => ({
-      checker,
-      ...(workload && { workload }),
-      verdict,
-      ...(caveat && { caveat }),
-      summary,
-      ...(worst && { story: [...worst.story] }),
-    })),
+    checks: run.checks.map(summaryOfCheck),
     replay: run.replay,
     durationUs: run.durationUs,
     wallMs: run.wallMs,
@@ -178,6 +171,26 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     ...(has('node-not-back') && { nodesNotBack: true }),
     ...((has('node-not-back') || has('probe-failed')) && { probeFailed: true }),
     ...(run.error && { stoppedBy: stopped ? 'user' : 'harness' }),
+  };
+}
+
+function summaryOfCheck(check: RunRecord['checks'][number]): CampaignRun['checks'][number] {
+  const {
+    checker,
+    workload,
+    verdict,
+    summary,
+    anomalies: [worst],
+  } = check;
+  // The summary has no facts, so only the caveat can keep such a check from counting as passed.
+  const caveat = hasJudgedNothing(check) ? 'not-judged' : check.caveat;
+  return {
+    checker,
+    ...(workload && { workload }),
+    verdict,
+    ...(caveat && { caveat }),
+    summary,
+    ...(worst && { story: [...worst.story] }),
   };
 }
 

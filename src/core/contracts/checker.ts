@@ -62,7 +62,7 @@ export interface CheckResult {
    * valid. Default: whether the checker's class is `safety`.
    */
   readonly isSafety?: boolean;
-  /** Only with the caveat `not-judged`: whether the check did judge a part of the run. Default: false. */
+  /** With the caveat `not-judged`: whether the check did judge a part of the run. Default: false. */
   readonly isPartial?: boolean;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */
   readonly summary: string;

@@ -39,10 +39,12 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
   }
 }
 
-/** "this member was removed", but not "segment was removed". */
+/** Whether a member or a cluster is named beside "removed", as in "this member was removed". A segment is neither. */
 function namesRemoval(message: string): boolean {
   return (
-    /\bremoved\b/i.test(message) && /\b(member|node|peer|server|replica|cluster|configuration|\w*self)/i.test(message)
+    /\b(member|node|peer|server|replica|leader|I|we)\b( \w*\d\w*)?( (am|is|are|was|were|has|have|been|got|\w+ly))* removed\b/i.test(
+      message,
+    ) || /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group))\b/i.test(message)
   );
 }
 

@@ -97,6 +97,7 @@ describe('a certificate', () => {
     expect(profileOf('--seed 1')).toBe('quick, in the simulator.');
     expect(profileOf('--plugins none')).toBe('quick, in the simulator. Changed by `--plugins none`.');
     expect(profileOf('--recovery 3600000ms')).toBe('quick, in the simulator. Changed by `--recovery 3600000ms`.');
+    expect(profileOf('--assay-rate 1')).toContain('Changed by `--assay-rate 1`.');
     expect(profileOf('--workload set --varied-runs 0 --seed 1')).toBe(
       'quick, in the simulator. Changed by `--workload set` and `--varied-runs 0`.',
     );

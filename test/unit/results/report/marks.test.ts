@@ -38,6 +38,12 @@ function printed(print: (session: Session) => void): string {
   return stripVTControlCharacters(lines.join('\n'));
 }
 
+it('a check that warns, and has judged nothing, is listed as not checked', () => {
+  const facts = { notTested: 'no answer' };
+  const checks: CheckResult[] = [{ ...valid, checker: 'unserved', caveat: 'warning', summary: 'No answer.', facts }];
+  expect(summaryOfRun({ ...run, checks }, 'one', false).checks).toMatchObject([{ caveat: 'not-judged' }]);
+});
+
 describe('a check that judged nothing, and one that warns, get no tick', () => {
   it('on the terminal of a run, whose headline names them', () => {
     const text = renderVerdict(run, { color: false });
