@@ -162,8 +162,7 @@ it("draws that all end before the user's timeout can expire give a longer run, a
   expect(run.timeLimitMs).toBeGreaterThan(1000);
 });
 
-it('a kill at a function is no hold to wait for', async () => {
-  const { target } = await new RunDrawer(RAFT, catalogue).possible();
+it('a kill at a function is no hold to wait for', () => {
   const leftBeside = (name: string) => {
     const nemeses: RunOptions['nemeses'] = [
       { name, options: { at: 'rare' } },
