@@ -182,7 +182,7 @@ function summaryOfCheck(check: RunRecord['checks'][number]): CampaignRun['checks
     summary,
     anomalies: [worst],
   } = check;
-  // The summary has no facts, so only the caveat can keep such a check from counting as passed.
+  // The summary drops the fact `NOT_TESTED`. Without this caveat, a check that only warned would count as passed.
   const caveat = hasJudgedNothing(check) ? 'not-judged' : check.caveat;
   return {
     checker,

@@ -6,6 +6,13 @@ import type { MarkReason } from '../../core/contracts/marks.js';
 import { namesDiskError, namesFailedCall, namesFailedChecksum } from '../../core/history/disk-words.js';
 import type { ExpectedEffect } from '../store/caveats.js';
 
+/** "this member has been permanently removed", but not "node n1: segment was removed". */
+const MEMBER_WAS_REMOVED =
+  /\b(member|node|peer|server|replica|leader|I|we)\b( \w*\d\w*)?( (am|is|are|was|were|has|have|been|got|\w+ly))* removed\b/i;
+
+/** "removed from the raft group", or "removed ourself". */
+const REMOVED_FROM_CLUSTER = /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group))\b/i;
+
 interface Marked {
   readonly reason: MarkReason;
   readonly message?: string | undefined;
@@ -25,7 +32,8 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     case 'stalled-disk':
       return 'disk-exit';
     case 'no-member':
-      if (isExit) return namesRemoval(message) ? 'removed-exit' : undefined;
+      if (isExit)
+        return MEMBER_WAS_REMOVED.test(message) || REMOVED_FROM_CLUSTER.test(message) ? 'removed-exit' : undefined;
       return message === WIPED ? 'wiped-member' : undefined;
     case 'timer-fault':
       return 'skewed-timer';
@@ -37,15 +45,6 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     default:
       return undefined;
   }
-}
-
-/** Whether a member or a cluster is named beside "removed", as in "this member was removed". A segment is neither. */
-function namesRemoval(message: string): boolean {
-  return (
-    /\b(member|node|peer|server|replica|leader|I|we)\b( \w*\d\w*)?( (am|is|are|was|were|has|have|been|got|\w+ly))* removed\b/i.test(
-      message,
-    ) || /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group))\b/i.test(message)
-  );
 }
 
 /** A wrong checksum after a failed write or a power failure shows that the server does not recover from a torn record. */

@@ -23,7 +23,7 @@ export function checkLabelOf({ verdict, caveat, summary }: Omit<Check, 'checker'
   return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
 }
 
-/** Whether a valid check had nothing to judge. One that warns says so by a fact, because a check has only one caveat. */
+/** Whether a valid check had nothing to judge. A check has only one caveat, so one that warns has the fact `NOT_TESTED` instead. */
 export function hasJudgedNothing(
   check: Pick<Check, 'caveat'> & Pick<CheckResult, 'facts'> & { readonly isPartial?: boolean | undefined },
 ): boolean {

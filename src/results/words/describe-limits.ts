@@ -36,13 +36,14 @@ export function describeLimits({
     hasLog &&
       !namesAny(ofLastingFiles, OF_LOG) &&
       'no log rotation (no running node created, replaced or shortened a file that is named like a log)',
-    !reached(installers.length > 0 ? SNAPSHOT_SENT : /snapshot/i) &&
-      (installers.length > 0
-        ? installers.every(({ reach }) => reach === 'never') &&
-          'no snapshot installation (no function with such a name was seen to run)'
-        : hasLog &&
-          !namesAny(changes, OF_SNAPSHOT) &&
-          'no snapshot (no running node created a file that is named like one)'),
+    installers.length > 0
+      ? !reached(SNAPSHOT_SENT) &&
+        installers.every(({ reach }) => reach === 'never') &&
+        'no snapshot installation (no function with such a name was seen to run)'
+      : !reached(/snapshot/i) &&
+        hasLog &&
+        !namesAny(changes, OF_SNAPSHOT) &&
+        'no snapshot (no running node created a file that is named like one)',
   ].filter(Boolean);
   if (gaps.length === 0) return undefined;
   return `The simulator saw ${gaps.join(', and ')}. To test that code, give the nodes smaller limits, such as the size of a log file or the entries kept after a snapshot.`;

@@ -25,7 +25,7 @@ import { playStep } from './steps.js';
 const RETRIES = 4;
 
 /**
- * A way is not repeated if its attempt made the nodes send so many entries. A server that resends its log on every
+ * A way is not repeated if its attempt made the nodes send more entries than this. A server that resends its log on every
  * heartbeat would spend minutes of CPU time on one case.
  */
 const MOST_ENTRIES_SENT = 20_000;
@@ -84,7 +84,7 @@ export class ScriptPlayer {
       .map((script) => ({ script, isInDoubt: false }));
     const stalls: Outcome[] = [];
     const { wire } = this.context;
-    // A way that was left out for its cost keeps the case from being ruled out.
+    // A way that was too costly to repeat might still have passed, so the case is then not ruled out.
     let hasSpared = false;
     // The messages that wait give the harm more ways to show.
     this.stage.isLossy = false;
