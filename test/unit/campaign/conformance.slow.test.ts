@@ -188,13 +188,34 @@ describe("a server's hunt", () => {
 
   describe('whose cases are costly', () => {
     const isOfSuite = (run: RunOptions) => casesIn(run).some((name) => name !== LOT);
-    /** Each run of cases costs more than the suite may take at once, and each other run twice as much. */
-    const costly: Change = (names, request) => {
-      const length = countEpisodes(request.options);
-      const work = (isOfSuite(request.options) ? 700_000 : 1_400_000) / length;
-      const episodes = Array(length).fill({ work, wallMs: 1, reached: [], failures: [] });
-      return { ...stalling(names, request), yields: { start: { work: 100, reached: [] }, episodes } };
-    };
+    const costing =
+      (workOfEach: (run: RunOptions, episodes: number) => number): Change =>
+      (names, request) => {
+        const length = countEpisodes(request.options);
+        const episodes = Array(length).fill({
+          work: workOfEach(request.options, length),
+          wallMs: 1,
+          reached: [],
+          failures: [],
+        });
+        return { ...stalling(names, request), yields: { start: { work: 100, reached: [] }, episodes } };
+      };
+    /** Each run of cases costs more than the suite may take at once, and each other run four times as much. */
+    const costly = costing((run, episodes) => (isOfSuite(run) ? 700_000 : 2_800_000) / episodes);
+
+    it.each([
+      [10_000, 'the whole suite', false],
+      [15_000, 'only the first cases', true],
+    ])('at a work of %i for each case, plays %s before the drawn runs', async (work, _, hasUnplayed) => {
+      const { record, played } = await hunted(
+        ETCD,
+        { runs: 10 },
+        costing(() => work),
+      );
+      expect(namesWith(record, 'unplayed').length > 0).toBe(hasUnplayed);
+      expect(played.length).toBeGreaterThan(20);
+      if (hasUnplayed) expect(played.length).toBeLessThan(25);
+    });
 
     it('lets them wait for their allowance, gives no second try before all first ones, and draws the same other runs', async () => {
       // Results teach only 36 turns later.

@@ -10,10 +10,11 @@ import type { Suite } from '../suite.js';
 type Cases = readonly ConformanceCase[];
 
 /**
- * The work that a server's cases may take: `atOnce` is about half a CPU minute, and covers the suite of a small server. On
- * a larger one, a few cases wait minutes for their situation, and a short hunt would play little else.
+ * The work that a server's cases may take: the largest of these three. `forEachCase` is about a CPU second, and lets a
+ * small server play the whole suite at once. On others, a few cases wait minutes for their situation, and a short hunt
+ * would play little else.
  */
-const ALLOWANCE = { atOnce: 600_000, ofOtherWork: 0.2 } as const;
+const ALLOWANCE = { least: 300_000, forEachCase: 11_000, ofOtherWork: 0.1 } as const;
 
 /**
  * Plays the conformance suite in the prefix. Each run of cases has a turn of its own, so shards divide the cases as they
@@ -57,7 +58,8 @@ export class ConformanceRuns implements Source {
   get mustWait(): boolean {
     const { [CONFORMANCE]: own, ...others } = this.search.record.sources?.bySource ?? {};
     const otherWork = Object.values(others).reduce((sum, { work }) => sum + work, 0);
-    return (own?.work ?? 0) > Math.max(ALLOWANCE.atOnce, ALLOWANCE.ofOtherWork * otherWork);
+    const { least, forEachCase, ofOtherWork } = ALLOWANCE;
+    return own !== undefined && own.work > Math.max(least, forEachCase * own.episodes, ofOtherWork * otherWork);
   }
 
   async prefix(firstNumber: number): Promise<Offer[]> {
