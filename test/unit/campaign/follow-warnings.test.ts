@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { affordableWarning } from '../../../src/campaign/planner/follow-ups/follow-warnings.js';
+import { affordableWarning, namesCoveredBy } from '../../../src/campaign/planner/follow-ups/follow-warnings.js';
 import type { RunWithWarning } from '../../../src/campaign/runs/run-summary.js';
 import { sumOfSources } from '../../../src/results/store/sources.js';
 
@@ -36,4 +36,13 @@ it('an error is followed only if repeating its run fits into the smaller share, 
   expect(chosen(2, {}, [cheap])).toBe(cheap);
   expect(chosen(2, {}, [costly])).toBeUndefined();
   expect(chosen(2, { BecomeLeader: 1 }, [costly, warning])).toBe(warning);
+});
+
+it('one continuation counts for all the errors after its crash, and not for those after another', () => {
+  const crash = (atUs: number, sign: string) => lead('harmful crash', atUs, sign);
+  const [empty, broken, other] = [crash(1, 'empty file'), crash(1, 'broken file'), crash(2, 'wrong checksum')];
+  const all = [empty, broken, other, lead('error', 1, 'lost lease')];
+  const names = namesCoveredBy(empty, all);
+  expect(names).toEqual(['harmful crash', 'harmful crash: empty file', 'harmful crash: broken file']);
+  expect(chosen(0, Object.fromEntries(names.map((name) => [name, 1])), [broken, other])).toBe(other);
 });

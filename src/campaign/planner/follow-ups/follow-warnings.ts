@@ -74,7 +74,7 @@ class Continuations implements Source {
     const next = await nextContinuation(this.search, number, runs, (warnings) => {
       const chosen = affordableWarning(before, warnings, workOf);
       if (!chosen) return undefined;
-      parts = namesOf(chosen.warned);
+      parts = namesCoveredBy(chosen.warned, warnings);
       const tried = Object.fromEntries(parts.map((name) => [name, 1]));
       const bySource = { [WARNINGS_SOURCE]: { work: workOf(chosen.warned) } };
       this.planned = sumOfSources([this.planned, { tried, bySource }]);
@@ -87,6 +87,13 @@ class Continuations implements Source {
 /** The names under which the tally counts a continuation of this warning. */
 export function namesOf({ kind, sign }: RunWithWarning): string[] {
   return sign === undefined ? [kind] : [kind, `${kind}: ${sign}`];
+}
+
+/** The names of all the warnings that have this one's continuation. A single crash may make a node log several errors. */
+export function namesCoveredBy(followed: RunWithWarning, all: readonly RunWithWarning[]): string[] {
+  const { kind, atUs, node } = followed;
+  const alike = all.filter((each) => each.kind === kind && each.atUs === atUs && each.node === node);
+  return [...new Set(alike.flatMap(namesOf))];
 }
 
 /**
