@@ -179,16 +179,16 @@ function summaryOfCheck(check: RunRecord['checks'][number]): CampaignRun['checks
     checker,
     workload,
     verdict,
+    caveat,
     summary,
     anomalies: [worst],
   } = check;
-  // The summary drops the fact `NOT_TESTED`. Without this caveat, a check that only warned would count as passed.
-  const caveat = hasJudgedNothing(check) ? 'not-judged' : check.caveat;
   return {
     checker,
     ...(workload && { workload }),
     verdict,
     ...(caveat && { caveat }),
+    ...(caveat === 'warning' && hasJudgedNothing(check) && { judgedNothing: true }),
     summary,
     ...(worst && { story: [...worst.story] }),
   };

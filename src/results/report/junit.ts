@@ -5,7 +5,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { nameOf } from '../verdict/failure.js';
 import { preventsValidVerdict } from '../verdict/judge.js';
 import { describeKnown, listedFailures, verdictForCi } from '../verdict/known.js';
-import { type CheckLabel, checkLabelOf, checkNameOf } from '../verdict/marks.js';
+import { type CheckLabel, checkLabelOf, checkNameOf, hasJudgedNothing } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../verdict/status-alone.js';
 import { byReason, byVerdict, countRuns, describeTally, tallyOf } from '../verdict/tally.js';
 import { verdictOfBug } from '../verdict/with-bugs.js';
@@ -35,7 +35,7 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
     return {
       name: `${test}: ${checkNameOf(check, run.checks)}`,
       className,
-      verdict: checkLabelOf(check),
+      verdict: caseLabelOf(check, hasJudgedNothing(check)),
       message: check.summary,
       details: [...stories, ...basis, ...describeReproduced(run), `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
     };
@@ -128,10 +128,16 @@ function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[
     ].join('\n'),
   });
   const cases = run.checks.map((check) =>
-    caseOf(checkNameOf(check, run.checks), checkLabelOf(check), check.summary, check.story),
+    caseOf(checkNameOf(check, run.checks), caseLabelOf(check, check.judgedNothing), check.summary, check.story),
   );
   const isExplained = run.verdict === 'valid' || run.checks.some(({ verdict }) => verdict === run.verdict);
   return isExplained ? cases : [...cases, caseOf('run', run.verdict, run.headline)];
+}
+
+/** A test case with a warning passes. So a check that warns is skipped instead if it has judged nothing. */
+function caseLabelOf(check: Parameters<typeof checkLabelOf>[0], judgedNothing = false): CheckLabel {
+  const label = checkLabelOf(check);
+  return label === 'warning' && judgedNothing ? 'not-judged' : label;
 }
 
 /** A step of a story, indented. A server's log that the step quotes is indented further. */

@@ -184,6 +184,8 @@ export const campaignRunSchema = z.object({
       workload: checkResultSchema.shape.workload,
       verdict: verdictSchema,
       caveat: checkResultSchema.shape.caveat,
+      /** Only with the caveat `warning`: whether the check also had nothing to judge. */
+      judgedNothing: z.boolean().optional(),
       summary: z.string(),
       /** The story of the worst anomaly. Absent without anomalies. */
       story: z.array(z.string()).optional(),

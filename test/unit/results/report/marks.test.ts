@@ -38,10 +38,14 @@ function printed(print: (session: Session) => void): string {
   return stripVTControlCharacters(lines.join('\n'));
 }
 
-it('a check that warns, and has judged nothing, is listed as not checked', () => {
+it('a check that warns, and has judged nothing, keeps its warning and is skipped in JUnit', () => {
   const facts = { notTested: 'no answer' };
   const checks: CheckResult[] = [{ ...valid, checker: 'unserved', caveat: 'warning', summary: 'No answer.', facts }];
-  expect(summaryOfRun({ ...run, checks }, 'one', false).checks).toMatchObject([{ caveat: 'not-judged' }]);
+  const summary = summaryOfRun({ ...run, checks }, 'one', false);
+  expect(summary.checks).toMatchObject([{ caveat: 'warning' }]);
+  const stored = campaignRecordSchema.parse({ ...campaign, runs: [summary] });
+  for (const xml of [runJunit({ ...run, checks }), campaignJunit(stored)])
+    expect(xml).toContain('<skipped message="No answer."/>');
 });
 
 describe('a check that judged nothing, and one that warns, get no tick', () => {
