@@ -6,9 +6,9 @@ import type { MarkReason } from '../../core/contracts/marks.js';
 import { namesDiskError, namesFailedCall, namesFailedChecksum } from '../../core/history/disk-words.js';
 import type { ExpectedEffect } from '../store/caveats.js';
 
-/** "this member has been permanently removed", but not "node n1: segment was removed". */
+/** "member n1 has been permanently removed", but neither "node n1: segment was removed" nor "node n1 removed a segment". */
 const MEMBER_WAS_REMOVED =
-  /\b(member|node|peer|server|replica|leader|I|we)\b( \w*\d\w*)?( (am|is|are|was|were|has|have|been|got|\w+ly))* removed\b/i;
+  /\b(member|node|peer|server|replica|leader|I|we)\b([ -](\S*\d\S*(?<!:)|N))?( (am|is|are|was|were|has|have|been|got|\w+ly))* removed\b(?! (?!from\b|by\b|and\b)\w)/i;
 
 /** "removed from the raft group", or "removed ourself". */
 const REMOVED_FROM_CLUSTER = /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group))\b/i;
