@@ -41,7 +41,7 @@ it('an error is followed only if repeating its run fits into the smaller share, 
 it('one continuation counts for all the errors after its crash, and not for those after another', () => {
   const crash = (atUs: number, sign: string) => lead('harmful crash', atUs, sign);
   const [empty, broken, other] = [crash(1, 'empty file'), crash(1, 'broken file'), crash(2, 'wrong checksum')];
-  const all = [empty, broken, other, lead('error', 1, 'lost lease')];
+  const all = [empty, broken, other, lead('error', 1, 'lost lease'), { ...crash(1, 'no index'), node: 'n2' }];
   const names = namesCoveredBy(empty, all);
   expect(names).toEqual(['harmful crash', 'harmful crash: empty file', 'harmful crash: broken file']);
   expect(chosen(0, Object.fromEntries(names.map((name) => [name, 1])), [broken, other])).toBe(other);

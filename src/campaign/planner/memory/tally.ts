@@ -1,6 +1,6 @@
 import { episodeNumbers } from '../../../results/store/run-record.js';
 import { type EpisodeSources, type EpisodeSourcesDelta, sumOfSources } from '../../../results/store/sources.js';
-import type { RunSummary } from '../../runs/run-summary.js';
+import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
 import { type Origin, type SharedSource, tallyNamesOf } from '../source.js';
 
 /** The name under which the runs with so many nodes are counted. */
@@ -72,6 +72,8 @@ export function tallyRun(
   const newAmong = (points: readonly number[] = []): number[] =>
     reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
   const numbers = episodeNumbers(options);
+  // The parts of a continuation are the warnings that it follows. They stay open until one has been judged.
+  const leavesPartsOpen = options.schedule !== undefined && isInterrupted({ stoppedBy, verdict });
   const episodes = (numbers.length > 0 ? numbers : [1]).map((episode, index) => {
     const { work = 0, wallMs = 0, failures = [], reached: all, missedTrigger } = yields?.episodes[index] ?? {};
     const { source, name, parts = [] } = originOf(episode);
@@ -83,7 +85,7 @@ export function tallyRun(
         [source]: { episodes: 1, work: work || meanEpisodeWork(before), wallMs, newCoverage: points.length, finds },
       },
       // The scenarios of a stopped run stay due. Those of other unknown runs do not, because they may always end so.
-      tried: triedOnce({ name: stoppedBy ? undefined : name, parts }),
+      tried: triedOnce({ name: stoppedBy ? undefined : name, parts: leavesPartsOpen ? [] : parts }),
       inconclusive: (verdict === 'unknown' || missedTrigger) && !stoppedBy ? triedOnce({ name }) : {},
       reached: points,
     };

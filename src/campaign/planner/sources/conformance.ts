@@ -10,9 +10,9 @@ import type { Suite } from '../suite.js';
 type Cases = readonly ConformanceCase[];
 
 /**
- * The work that a server's cases may take: the largest of these three. `forEachCase` is about a CPU second, and lets a
- * small server play the whole suite at once. On others, a few cases wait minutes for their situation, and a short hunt
- * would play little else.
+ * No run of a server's cases begins while their work is above all three limits. `forEachCase` is about a CPU second, and
+ * lets a small server play the whole suite at once. On others, a few cases wait minutes for their situation, and a short
+ * hunt would play little else.
  */
 const ALLOWANCE = { least: 300_000, forEachCase: 11_000, ofOtherWork: 0.1 } as const;
 

@@ -50,6 +50,7 @@ interface Setup extends Partial<SearchEnvironment> {
   readonly options?: Partial<SearchOptions>;
   readonly adapter?: Partial<System>;
   readonly observed?: Partial<RunSummary>;
+  readonly ofContinuations?: Partial<RunSummary>;
   readonly startWork?: number;
 }
 
@@ -60,7 +61,8 @@ const crashesOf = (runs: readonly RunOptions[]): Nemeses =>
   nemesesOf(runs).filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
 
 /** A hunt of fake runs. Membership changes cost five times as much as other episodes, and only episode 3 of run 2 reaches new code. */
-async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ...environment }: Setup) {
+async function hunted(setup: Setup) {
+  const { options, adapter, observed, ofContinuations, startWork = 10, jobs = 1, ...environment } = setup;
   const made: { number: number; run: RunOptions }[] = [];
   const perform = (_: number, { number = 0, options: run, measures, keeps }: RunRequest) => {
     if (keeps !== 'never') made.push({ number, run });
@@ -73,6 +75,7 @@ async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ..
     return {
       ...(measures && { calibration: { answerMs: 7, electionMs: 400 } }),
       ...observed,
+      ...(run.schedule && ofContinuations),
       fileOperations: { 'rename:/data/db': { seen: 2, crashes: 1 }, 'create:/data/#.log': { seen: 1, crashes: 0 } },
       yields: { start: { work: startWork, reached: [7] }, episodes },
     };
@@ -451,6 +454,20 @@ describe('a warning in every run of a server', () => {
     const early = (all: string[]) => all.filter((title) => Number(/\d+/.exec(title)) <= 20).toSorted();
     expect(early((await continued(['AdvanceCommitIndex'], { runs: 40, jobs: 4 })).titles)).toEqual(early(titles));
   });
+
+  it.each([
+    ['ends', {}, ['error', 'error: empty file', 'error: broken file']],
+    ['is cut off', { stoppedBy: 'budget', verdict: 'unknown' }, []],
+  ] as const)(
+    'with two errors is followed once, and if that run %s, these count as followed',
+    async (_, end, names) => {
+      const run = { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
+      const warned = ['empty file', 'broken file'].map((sign) => ({ ...step, atUs: 0, kind: 'error', sign, run }));
+      const { record, bySource } = await hunted({ runs: 12, observed: { warned }, ofContinuations: end });
+      expect(bySource.warnings?.episodes).toBe(1);
+      expect(Object.keys(record.sources?.tried ?? {}).filter((name) => name.startsWith('error'))).toEqual(names);
+    },
+  );
 
   it('is followed although there is a thread for each run', async () => {
     const { titles } = await continued(['AdvanceCommitIndex'], { runs: 8, jobs: 8 });
