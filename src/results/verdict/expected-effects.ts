@@ -6,9 +6,17 @@ import type { MarkReason } from '../../core/contracts/marks.js';
 import { namesDiskError, namesFailedCall, namesFailedChecksum } from '../../core/history/disk-words.js';
 import type { ExpectedEffect } from '../store/caveats.js';
 
-/** "member n1 has been permanently removed", but neither "node n1: segment was removed" nor "node n1 removed a segment". */
-const MEMBER_WAS_REMOVED =
-  /\b(member|node|peer|server|replica|leader|I|we)\b([ -](\S*\d\S*(?<!:)|N))?( (am|is|are|was|were|has|have|been|got|\w+ly))* removed\b(?! (?!from\b|by\b|and\b)\w)/i;
+/** "I" or "member n1", but neither "the log of member n1" nor "server-1.log". */
+const MEMBER =
+  /(?<!\b(of|on|for) )\b(member|node|peer|server|replica|leader|I|we)\b([ -]([^\s/]*\d[^\s/]*(?<!:|\.[a-z]+)|N))?/;
+
+/** "has been permanently removed", whatever follows. */
+const WAS_REMOVED = /( has| have| \w+ly)* (am|is|are|was|were|been|got)( \w+ly)* removed\b/;
+
+/** "removed, stopping", but not "removed a segment". */
+const REMOVED_WITHOUT_OBJECT = /( \w+ly)* removed($|[.;!]| by\b|, \w+ing\b)/;
+
+const MEMBER_WAS_REMOVED = new RegExp(`${MEMBER.source}(${WAS_REMOVED.source}|${REMOVED_WITHOUT_OBJECT.source})`, 'i');
 
 /** "removed from the raft group", or "removed ourself". */
 const REMOVED_FROM_CLUSTER = /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group))\b/i;
@@ -32,8 +40,7 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     case 'stalled-disk':
       return 'disk-exit';
     case 'no-member':
-      if (isExit)
-        return MEMBER_WAS_REMOVED.test(message) || REMOVED_FROM_CLUSTER.test(message) ? 'removed-exit' : undefined;
+      if (isExit) return namesOwnRemoval(message) ? 'removed-exit' : undefined;
       return message === WIPED ? 'wiped-member' : undefined;
     case 'timer-fault':
       return 'skewed-timer';
@@ -45,6 +52,12 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     default:
       return undefined;
   }
+}
+
+function namesOwnRemoval(message: string): boolean {
+  // A campaign stores each node's name as NODE, which must count as a name and not as the word "node".
+  const named = message.replace(/\bNODE\b/g, 'n1');
+  return MEMBER_WAS_REMOVED.test(named) || REMOVED_FROM_CLUSTER.test(named);
 }
 
 /** A wrong checksum after a failed write or a power failure shows that the server does not recover from a torn record. */
