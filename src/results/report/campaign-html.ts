@@ -103,7 +103,9 @@ function runBadges({ verdict, checks }: CampaignRun): Markup {
 
 /** The checks of a run that judged nothing. */
 function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
-  const names = checks.filter((check) => checkLabelOf(check) === 'not-judged').map(({ checker }) => checker);
+  const names = checks
+    .filter((check) => check.judgedNothing || checkLabelOf(check) === 'not-judged')
+    .map(({ checker }) => checker);
   if (names.length === 0) return undefined;
   return html`<div class="checkfacts">${verdictBadge('not-judged', `Not checked: ${names.join(', ')}`)}</div>`;
 }

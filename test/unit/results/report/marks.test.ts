@@ -46,6 +46,7 @@ it('a check that warns, and has judged nothing, keeps its warning and is skipped
   const stored = campaignRecordSchema.parse({ ...campaign, runs: [summary] });
   for (const xml of [runJunit({ ...run, checks }), campaignJunit(stored)])
     expect(xml).toContain('<skipped message="No answer."/>');
+  expect(renderCampaignHtml(stored)).toContain('Not checked: unserved');
 });
 
 describe('a check that judged nothing, and one that warns, get no tick', () => {
