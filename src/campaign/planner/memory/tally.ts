@@ -72,7 +72,7 @@ export function tallyRun(
   const newAmong = (points: readonly number[] = []): number[] =>
     reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
   const numbers = episodeNumbers(options);
-  // The parts of a continuation are the warnings that it follows. They stay open until one has been judged.
+  // The parts of a continuation are the warnings that it follows. They stay open if it was interrupted.
   const leavesPartsOpen = options.schedule !== undefined && isInterrupted({ stoppedBy, verdict });
   const episodes = (numbers.length > 0 ? numbers : [1]).map((episode, index) => {
     const { work = 0, wallMs = 0, failures = [], reached: all, missedTrigger } = yields?.episodes[index] ?? {};

@@ -456,18 +456,15 @@ describe('a warning in every run of a server', () => {
   });
 
   it.each([
-    ['ends', {}, ['error', 'error: empty file', 'error: broken file']],
-    ['is cut off', { stoppedBy: 'budget', verdict: 'unknown' }, []],
-  ] as const)(
-    'with two errors is followed once, and if that run %s, these count as followed',
-    async (_, end, names) => {
-      const run = { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
-      const warned = ['empty file', 'broken file'].map((sign) => ({ ...step, atUs: 0, kind: 'error', sign, run }));
-      const { record, bySource } = await hunted({ runs: 12, observed: { warned }, ofContinuations: end });
-      expect(bySource.warnings?.episodes).toBe(1);
-      expect(Object.keys(record.sources?.tried ?? {}).filter((name) => name.startsWith('error'))).toEqual(names);
-    },
-  );
+    ['count as followed once that run ends', {}, ['error', 'error: empty file', 'error: broken file']],
+    ['stay open if that run is cut off', { stoppedBy: 'budget', verdict: 'unknown' }, []],
+  ] as const)('with two errors is followed once, and the errors %s', async (_, end, names) => {
+    const run = { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
+    const warned = ['empty file', 'broken file'].map((sign) => ({ ...step, atUs: 0, kind: 'error', sign, run }));
+    const { record, bySource } = await hunted({ runs: 12, observed: { warned }, ofContinuations: end });
+    expect(bySource.warnings?.episodes).toBe(1);
+    expect(Object.keys(record.sources?.tried ?? {}).filter((name) => name.startsWith('error'))).toEqual(names);
+  });
 
   it('is followed although there is a thread for each run', async () => {
     const { titles } = await continued(['AdvanceCommitIndex'], { runs: 8, jobs: 8 });
