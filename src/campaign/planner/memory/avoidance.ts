@@ -125,7 +125,7 @@ export class FailureAvoidance {
       const { culprits = [] } = this.hunt.state;
       const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
       if (alike.length >= COMPARED_RUN_COUNT.most) continue;
-      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, run, allCounts[index])];
+      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, run, allCounts[index], seen[index]?.checker)];
     }
   }
 }

@@ -65,17 +65,22 @@ export function hasCause(run: RunOptions, causes: readonly (readonly string[])[]
   return causes.some((cause) => cause.every((trait) => traits.has(trait)));
 }
 
-/** @param counts undefined if the failure has no trigger of its own. Only a run with episodes keeps them. */
+/**
+ * @param counts undefined if the failure has no trigger of its own. Only a run with episodes keeps them.
+ * @param checker the one that saw the failure, if known
+ */
 export function culpritOf(
   run: number,
   failure: string,
-  { options, failedWorkloads = [] }: Pick<RunSummary, 'options' | 'failedWorkloads'>,
+  { options, checks, failedWorkloads = [] }: Pick<RunSummary, 'options' | 'checks' | 'failedWorkloads'>,
   counts: TriggerCounts | undefined,
+  checker?: string,
 ): Culprit {
   const { avoids } = options;
   // Damage to the data shows in several workloads, or in the main one, and the hunt must not go on without those.
   const [workload] = failedWorkloads;
-  const isOfOne = failedWorkloads.length === 1 && workload !== workloadsOf(options)[0]?.workload;
+  const isOfCluster = checks.some((check) => check.checker === checker && check.workload === undefined);
+  const isOfOne = !isOfCluster && failedWorkloads.length === 1 && workload !== workloadsOf(options)[0]?.workload;
   const own = counts && countEpisodes(options) > 0 && { counts: sumOfCounts([counts]) };
   return {
     run,
@@ -87,16 +92,26 @@ export function culpritOf(
   };
 }
 
-/** What to avoid of the failures in episodes: their places. If a failure recurs all the same, its workload, or else its kind of fault. */
+/**
+ * What to avoid of the failures in episodes: their places, and their kind of fault if they recur all the same. A failure of
+ * one workload, such as a lost watch event, is mostly near a place by chance, and avoiding that would hide bugs in storage.
+ * So only its workload is left out, and late, because that workload may have more bugs.
+ */
 export function triggersOf(culprits: readonly Culprit[]): string[] {
   const all = [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
+    const workload = workloadOfMost(alike);
+    if (workload) return alike.length >= COMPARED_RUN_COUNT.most ? WORKLOAD + workload : [];
     const runs = unexplained(alike).flatMap(({ counts }) => counts ?? []);
     const sum = sumOfCounts(runs);
     if (runs.length < 2 || sum.times < COMPARED_RUN_COUNT.least) return placesOf(alike);
-    const [workload, ...others] = new Set(alike.map((each) => each.workload));
-    return workload && others.length === 0 ? WORKLOAD + workload : triggerOf(sum, USUAL_SHARE) || placesOf(alike);
+    return triggerOf(sum, USUAL_SHARE) || placesOf(alike);
   });
   return [...new Set(all)];
+}
+
+/** The only workload that failed in most of these runs. In the others, damaged data may have broken the same rule. */
+function workloadOfMost(alike: readonly Culprit[]): string | undefined {
+  return [...groupBy(alike, ({ workload }) => workload)].find(([, runs]) => 2 * runs.length > alike.length)?.[0];
 }
 
 /**
