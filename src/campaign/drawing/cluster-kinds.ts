@@ -5,6 +5,7 @@ import { isConcurrentRealTime, runsServers } from '../../core/contracts/traits.j
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { type Catalogue, findPlugin, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
+import { isLasting } from '../../run/catalogue/combined-workloads.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { hasThreads } from '../../run/plan/unsupported-faults.js';
 import {
@@ -56,7 +57,7 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
   guests: { scaleFor: guestRanges, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
   simulatedServers: {
     scaleFor: episodeRanges,
-    meets: (possible) => [...ofGuests(possible), 'episodes'],
+    meets: (possible) => [...ofGuests(possible), 'episodes', possible.target.workloads.some(isLasting) && 'sessions'],
   },
   // Servers in real time, as in Docker.
   realServers: {

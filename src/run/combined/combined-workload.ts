@@ -59,7 +59,7 @@ export function combinedWorkload(parts: readonly Workload[], wrap = (part: Workl
 }
 
 /** Whether the workload has watches or leases, by the `.meta({ lifeOf })` of an option. */
-function isLasting({ options }: Workload): boolean {
+export function isLasting({ options }: Workload): boolean {
   return Object.values(options.shape).some((option) => option.meta()?.lifeOf !== undefined);
 }
 

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { certificateFactsOf } from '../../../../../src/campaign/certificate/describe-campaign.js';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
+import { optionMsOf } from '../../../../../src/campaign/drawing/option-space.js';
 import { nameOfFault, singleFaults } from '../../../../../src/campaign/drawing/single-faults.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
 import { episodeIn as rememberedEpisodeIn } from '../../../../../src/campaign/planner/memory/remembered.js';
@@ -19,6 +20,7 @@ import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { HUNT_RULES } from '../../../../../src/campaign/strategies/hunt/hunt-rules.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { FAULT_KINDS } from '../../../../../src/core/ports/fault-kinds.js';
+import { isPlace } from '../../../../../src/core/ports/places.js';
 import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
 import {
   countEpisodes,
@@ -238,27 +240,52 @@ describe('the sources of episodes', () => {
     expect(runs.map(({ workload }) => workload).filter((name) => name.includes('set'))).toEqual(['set']);
   });
 
+  it('open watches at every node before a paused leader misses a snapshot, and keep them open that long', async () => {
+    const isPause = ({ name, options }: Nemeses[number]) => name === 'pause' && options.until === 'end';
+    const played = async (workload: SearchOptions['workload']) => {
+      const { runs } = await hunted({ runs: 24, options: { ...onlySource('other-workloads'), workload } });
+      const episodes = runs.slice(2).flatMap((run) => episodeNumbers(run).map((number) => episodeIn(run, number)));
+      const loads = episodes.filter((each) => each.some(isPause)).map(([first]) => first?.options.load);
+      return { loads: new Set(loads), runs };
+    };
+    const { loads, runs } = await played(undefined);
+    expect(loads).toEqual(new Set(['busy']));
+    const lives = runs.slice(2).flatMap(({ workloadOptions }) => workloadOptions['watch.life'] ?? []);
+    expect(Math.min(...lives.map(optionMsOf))).toSatisfy((ms) => ms >= 12 * 400 && ms < Infinity);
+    expect((await played(ETCD.workload)).loads).toEqual(new Set([undefined]));
+  });
+
+  /** A hunt in which every run has one failure, twice and right after a kill. */
+  async function failing(runs: number, observed: Partial<RunSummary>, places?: string[]) {
+    const failure = { checker: 'events', rule: 'lost' };
+    const counts = { times: 2, triggers: [{ name: 'kill', near: 2, closest: 2 }], ...(places && { places }) };
+    const occurrence = { ...failure, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] };
+    const hunt = await hunted({
+      runs,
+      options: { ...onlySource('storms'), workload: undefined },
+      observed: { ...observed, failures: [failure], failureOccurrences: [occurrence] },
+    });
+    return { runs: hunt.runs, avoided: Object.keys(hunt.record.hunt?.avoided ?? {}) };
+  }
+
   it.each([
     [['watch'], 'workload watch'],
     [['register'], 'kill'],
     [['watch', 'set'], 'kill'],
   ])('stop paying for a recurring failure of %j by leaving out %s', async (failedWorkloads, trigger) => {
-    const failure = { checker: 'events', rule: 'lost' };
-    const counts = {
-      headline: '',
-      runs: 1,
-      beside: [],
-      behind: [],
-      atOnce: [],
-      times: 2,
-      triggers: [{ name: 'kill', near: 2, closest: 2 }],
-    };
-    const observed = { failedWorkloads, failures: [failure], failureOccurrences: [{ ...failure, ...counts }] };
-    const options = { ...onlySource('storms'), workload: undefined };
-    const { record, runs } = await hunted({ runs: 12, options, observed: observed as Partial<RunSummary> });
-    expect(Object.keys(record.hunt?.avoided ?? {})).toEqual([trigger]);
+    const { runs, avoided } = await failing(20, { failedWorkloads });
+    expect(avoided).toEqual([trigger]);
     const hasWatches = runs.slice(1).map(({ workload }) => workload.includes('watch'));
     expect(hasWatches.includes(false)).toBe(trigger === 'workload watch');
+  });
+
+  it.each([
+    ['avoid no place for a failure of the watches alone', { workload: 'watch' }, []],
+    ['avoid the place of a crash, although the watches failed too', {}, ['lost:/data/db']],
+  ])('%s', async (_, of, places) => {
+    const checks = [{ checker: 'events', verdict: 'invalid', summary: '', ...of } as const];
+    const { avoided } = await failing(7, { failedWorkloads: ['watch'], checks }, ['lost:/data/db']);
+    expect(avoided.filter(isPlace)).toEqual(places);
   });
 
   it('claim no scenario of a run that did not start', () => {
