@@ -8,18 +8,18 @@ import type { ExpectedEffect } from '../store/caveats.js';
 
 /** "I" or "member n1", but neither "the log of member n1" nor "server-1.log". */
 const MEMBER =
-  /(?<!\b(of|on|for) )\b(member|node|peer|server|replica|leader|I|we)\b([ -]([^\s/]*\d[^\s/]*(?<!:|\.[a-z]+)|N))?/;
+  /(?<!\b(of|on|for) (the |this )?)\b(member|node|peer|server|replica|leader|I|we)\b([ -]([^\s/]*\d[^\s/]*(?<!:|\.(log|wal|snap|db|tmp|pem))|N))?/;
 
 /** "has been permanently removed", whatever follows. */
 const WAS_REMOVED = /( has| have| \w+ly)* (am|is|are|was|were|been|got)( \w+ly)* removed\b/;
 
 /** "removed, stopping", but not "removed a segment". */
-const REMOVED_WITHOUT_OBJECT = /( \w+ly)* removed($|[.;!]| by\b|, \w+ing\b)/;
+const REMOVED_WITHOUT_OBJECT = /( \w+ly)* removed($|[.;!"]| by\b|[,:] \w+ing\b)/;
 
 const MEMBER_WAS_REMOVED = new RegExp(`${MEMBER.source}(${WAS_REMOVED.source}|${REMOVED_WITHOUT_OBJECT.source})`, 'i');
 
 /** "removed from the raft group", or "removed ourself". */
-const REMOVED_FROM_CLUSTER = /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group))\b/i;
+const REMOVED_FROM_CLUSTER = /\bremoved (\w*self|from( \w+){0,2} (cluster|configuration|group|membership))\b/i;
 
 interface Marked {
   readonly reason: MarkReason;
