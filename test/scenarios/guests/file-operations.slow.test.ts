@@ -213,7 +213,7 @@ it('a hunt avoids the place of a failure, and its kind of fault only if that doe
     culpritOf(
       1,
       'stale-read',
-      { options: optionsOf('correct', 'power:episode=1', { avoids }) },
+      { options: optionsOf('correct', 'power:episode=1', { avoids }), checks: [] },
       {
         times: 2,
         triggers: [{ name: 'power', near: 2, closest: 2 }],

@@ -114,6 +114,9 @@ export class FailureAvoidance {
     const { failures, later = [], known = [], failureOccurrences = [], knownCounts = [] } = run;
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
     const names = [...seen.map(nameOf), ...known.map((index) => `${KNOWN}${index + 1}`)];
+    const checkers = [...seen, ...known.map((index) => this.record.known?.failures[index])].map(
+      (each) => each?.checker,
+    );
     // What follows from another failure has no trigger of its own.
     const allCounts = [
       ...seen
@@ -125,7 +128,7 @@ export class FailureAvoidance {
       const { culprits = [] } = this.hunt.state;
       const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
       if (alike.length >= COMPARED_RUN_COUNT.most) continue;
-      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, run, allCounts[index], seen[index]?.checker)];
+      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, run, allCounts[index], checkers[index])];
     }
   }
 }

@@ -101,6 +101,8 @@ export function triggersOf(culprits: readonly Culprit[]): string[] {
   const all = [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
     const workload = workloadOfMost(alike);
     if (workload) return alike.length >= COMPARED_RUN_COUNT.most ? WORKLOAD + workload : [];
+    // A failure that came once costs little, and other bugs may need its place.
+    if (alike.filter(({ counts }) => counts).length < 2) return [];
     const runs = unexplained(alike).flatMap(({ counts }) => counts ?? []);
     const sum = sumOfCounts(runs);
     if (runs.length < 2 || sum.times < COMPARED_RUN_COUNT.least) return placesOf(alike);

@@ -4,6 +4,7 @@ import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
 import { optionMsOf } from '../../../../../src/campaign/drawing/option-space.js';
 import { nameOfFault, singleFaults } from '../../../../../src/campaign/drawing/single-faults.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
+import { triggersOf } from '../../../../../src/campaign/planner/memory/causes.js';
 import { episodeIn as rememberedEpisodeIn } from '../../../../../src/campaign/planner/memory/remembered.js';
 import { tallyRun } from '../../../../../src/campaign/planner/memory/tally.js';
 import { SHARES } from '../../../../../src/campaign/planner/sources/shares.js';
@@ -242,8 +243,9 @@ describe('the sources of episodes', () => {
 
   it('open watches at every node before a paused leader misses a snapshot, and keep them open that long', async () => {
     const isPause = ({ name, options }: Nemeses[number]) => name === 'pause' && options.until === 'end';
-    const played = async (workload: SearchOptions['workload']) => {
-      const { runs } = await hunted({ runs: 24, options: { ...onlySource('other-workloads'), workload } });
+    const played = async (workload: SearchOptions['workload'], ...faults: string[]) => {
+      const without = [...onlySource('other-workloads').without, ...faults];
+      const { runs } = await hunted({ runs: 24, options: { without, workload } });
       const episodes = runs.slice(2).flatMap((run) => episodeNumbers(run).map((number) => episodeIn(run, number)));
       const loads = episodes.filter((each) => each.some(isPause)).map(([first]) => first?.options.load);
       return { loads: new Set(loads), runs };
@@ -252,7 +254,9 @@ describe('the sources of episodes', () => {
     expect(loads).toEqual(new Set(['busy']));
     const lives = runs.slice(2).flatMap(({ workloadOptions }) => workloadOptions['watch.life'] ?? []);
     expect(Math.min(...lives.map(optionMsOf))).toSatisfy((ms) => ms >= 12 * 400 && ms < Infinity);
-    expect((await played(ETCD.workload)).loads).toEqual(new Set([undefined]));
+    // These hunts cannot have that first step, or do not need it.
+    for (const other of [played(ETCD.workload), played({ name: 'watch', options: {} }), played(undefined, 'packet')])
+      expect((await other).loads).toEqual(new Set([undefined]));
   });
 
   /** A hunt in which every run has one failure, twice and right after a kill. */
@@ -286,6 +290,17 @@ describe('the sources of episodes', () => {
     const checks = [{ checker: 'events', verdict: 'invalid', summary: '', ...of } as const];
     const { avoided } = await failing(7, { failedWorkloads: ['watch'], checks }, ['lost:/data/db']);
     expect(avoided.filter(isPlace)).toEqual(places);
+  });
+
+  it('avoid the place of a failure only after a second run has had it', () => {
+    const culprit = (run: number) => ({
+      run,
+      failure: 'lost',
+      traits: [],
+      counts: { times: 1, triggers: [], places: ['lost:/db'] },
+    });
+    expect(triggersOf([culprit(1)])).toEqual([]);
+    expect(triggersOf([culprit(1), culprit(2)])).toEqual(['lost:/db']);
   });
 
   it('claim no scenario of a run that did not start', () => {
