@@ -26,7 +26,7 @@ const THROUGH_SNAPSHOT: Steps = [
 
 /** Under the usual load, most nodes have no open watch. So busy clients first open watches and leases at each. */
 export function throughSnapshot({ has, faults }: ScenarioContext): Steps[] {
-  // That step needs `packet`, and no other nemesis has both of these kinds.
+  // The busy step needs the nemesis `packet`, which is the only one with both delays and losses.
   const beginsBusy = has('sessions') && faults.includes('delay') && faults.includes('loss');
   return [beginsBusy ? [{ ...BUSY_LAG, lastsMs: [150, 200] }, ...THROUGH_SNAPSHOT] : THROUGH_SNAPSHOT];
 }

@@ -80,7 +80,7 @@ function ofGuests({ target }: RunFeasibility): (ClusterTrait | false)[] {
   ];
 }
 
-/** Alone, a workload with watches or leases has a steady load of its own. */
+/** Whether watches or leases share a run with a workload that has keys. Only such a run can have `load=busy`. */
 function hasSessions({ workloadGroups }: RunFeasibility['target']): boolean {
   return workloadGroups.some(
     (group) => group.some(isLasting) && group.some(({ options: { shape } }) => 'keys' in shape && 'uses' in shape),

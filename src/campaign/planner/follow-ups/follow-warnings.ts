@@ -89,7 +89,7 @@ export function namesOf({ kind, sign }: RunWithWarning): string[] {
   return sign === undefined ? [kind] : [kind, `${kind}: ${sign}`];
 }
 
-/** The names of all the warnings that have this one's continuation. A single crash may make a node log several errors. */
+/** The names of the warnings that one continuation from `followed` covers. A single crash may make a node log several errors. */
 export function namesCoveredBy(followed: RunWithWarning, all: readonly RunWithWarning[]): string[] {
   const { kind, atUs, node } = followed;
   const alike = all.filter((each) => each.kind === kind && each.atUs === atUs && each.node === node);
