@@ -1,6 +1,6 @@
-import type { z } from 'zod';
 import type { Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
+import { lifeOf } from '../../run/catalogue/combined-workloads.js';
 import { drawLogUniform, formatMs } from './option-space.js';
 
 /** The life of a lease, in elections. An episode takes two to four. A watch need not expire, and so gets the longest life. */
@@ -15,12 +15,6 @@ const USUAL_SHARE = 1 / 3;
 interface Pace {
   readonly electionMs: number;
   readonly recoveryMs: number;
-}
-
-/** What the option gives the life of, by its `.meta({ lifeOf })`. */
-function lifeOf(option: z.ZodType): 'watch' | 'lease' | undefined {
-  const of = option.meta()?.lifeOf;
-  return of === 'watch' || of === 'lease' ? of : undefined;
 }
 
 /** The options that let the workload's watches or leases outlive faults, unless they do by default. */

@@ -5,6 +5,7 @@ import { optionsOfPart, qualifiedOptions } from '../../results/store/workload-ch
 import { isUsersPlugin } from '../catalogue/plugin-files.js';
 import { CombinedRun } from './combined-run.js';
 import { KeySpace, keyPrefixOf } from './key-space.js';
+import { isLasting } from './lasting.js';
 import { keepsKeys } from './sharing.js';
 
 type Options = Record<string, unknown>;
@@ -56,11 +57,6 @@ export function combinedWorkload(parts: readonly Workload[], wrap = (part: Workl
   };
   partsByWhole.set(whole, parts);
   return whole;
-}
-
-/** Whether the workload has watches or leases, by the `.meta({ lifeOf })` of an option. */
-export function isLasting({ options }: Workload): boolean {
-  return Object.values(options.shape).some((option) => option.meta()?.lifeOf !== undefined);
 }
 
 /**

@@ -80,10 +80,10 @@ export const ROUND_OPTIONS = {
     .default(0)
     .describe('the number of the episode in which to inject the fault (by default once); 0: inject throughout the run'),
   load: z
-    .enum(['all', 'reads', 'updates', 'none', 'busy'])
+    .enum(['all', 'reads', 'updates', 'none', 'busy', 'watches', 'leases'])
     .default('all')
     .describe(
-      'which operations clients send during the faults of the episode; if you choose reads or none, clients start with reads when the faults end; busy adds up to 300 operations, 150 a second',
+      'which operations clients send during the faults of the episode; if you choose reads or none, clients start with reads when the faults end; busy adds up to 300 operations, 150 a second; watches and leases add operations only to the workloads that have those',
     ),
 };
 

@@ -1,4 +1,6 @@
 import { usFromMs } from '../../core/kernel/units.js';
+import { partsOf } from '../combined/combined-workload.js';
+import { lastingIn } from '../combined/lasting.js';
 import { RECOVERY_WAIT_SHARE } from '../faults/episodes.js';
 import type { Clients } from '../load/clients.js';
 import { EpisodeLoad } from '../load/episode-load.js';
@@ -13,6 +15,8 @@ export function addEpisodeLoad({ run, clock }: Testbed, clients: Clients): Episo
     note,
     random: random.fork('episode load'),
     load: clients.load,
+    workloadsWith: (lasting) =>
+      partsOf(plan.workload).flatMap((part) => (lastingIn(part).includes(lasting) ? part.name : [])),
     maySkip: workload.readsOf !== undefined,
     probes: clients.readProbes,
     patienceUs: RECOVERY_WAIT_SHARE * usFromMs(plan.options.recoveryMs),

@@ -102,6 +102,8 @@ interface Due {
   readonly dueUs: Micros;
   /** Default: the workload's next. */
   readonly request?: Operation | TargetedOperation;
+  /** Without a request, in a run with several workloads: the one to ask. Default: the one whose turn it is. */
+  readonly workload?: string | undefined;
   /** Called with its answer, or without one if it is dropped. */
   readonly done?: (answer?: Answer) => void;
 }
@@ -178,9 +180,9 @@ export class ClientLoad {
   }
 
   /** Makes one more operation due now, beside those of the schedule. */
-  addOperation(): void {
+  addOperation(workload?: Due['workload']): void {
     if (this.isReserved) return;
-    this.backlog.push({ dueUs: this.context.clock.nowUs() });
+    this.backlog.push({ dueUs: this.context.clock.nowUs(), workload });
     this.startWaiting();
   }
 
@@ -361,7 +363,7 @@ export class ClientLoad {
         done?.();
         continue;
       }
-      const [operation, origin] = this.take(request, this.nextOperation);
+      const [operation, origin] = this.take(due, this.nextOperation);
       const worker = this.takeWorker(operation);
       const release = (answer: Answer): void => {
         this.release(worker);
@@ -380,7 +382,7 @@ export class ClientLoad {
     return idle.splice(connected >= 0 ? connected : choice.int(0, idle.length - 1), 1)[0] as Worker;
   }
 
-  private take(request: Due['request'], next: Draw): [Operation, Origin | undefined] {
+  private take({ request, workload: wanted }: Due, next: Draw): [Operation, Origin | undefined] {
     const node = this.context.keepsNodes ? undefined : request?.node;
     const aim = node === undefined ? {} : { node };
     if (request && 'f' in request) {
@@ -391,7 +393,7 @@ export class ClientLoad {
       ];
     }
     const origin = this.renew();
-    if (!request && this.restrictions.length === 0) return [next(), origin];
+    if (!request && this.restrictions.length === 0) return [next(wanted), origin];
     const isSearch = this.restrictions.length > 0 || !request?.takesAny;
     const workload = isSearch ? this.context.combined?.partToSearch(request?.like?.(), this.isReserved) : undefined;
     for (let skipped = 0; ; skipped++) {

@@ -2,18 +2,41 @@ import { onlyReads } from '../../core/history/only-reads.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Lasting } from '../combined/lasting.js';
 import type { ClientLoad, LoadRestriction } from './client-load.js';
 import type { ReadProbes } from './read-probes.js';
 
 const POLL_US = 10_000;
 
-/** A busy episode has several updates in flight as soon as messages are late. The most operations bound its cost. */
-const BUSY = { meanGapUs: 1e6 / 150, mostOperations: 300 } as const;
+interface Addition {
+  /** Each workload that keeps these open gets the operations. Default: the run's workloads take turns. */
+  readonly of?: Lasting;
+  readonly perSecond: number;
+  /** Bounds the episode's cost. */
+  readonly most: number;
+}
+
+/** The loads that add operations. */
+const ADDITIONS = {
+  // Several updates are in flight as soon as messages are late.
+  busy: { perSecond: 150, most: 300 },
+  watches: { of: 'watch', perSecond: 150, most: 300 },
+  // Clients must renew their leases through the whole of a long fault.
+  leases: { of: 'lease', perSecond: 20, most: 600 },
+} as const satisfies Record<string, Addition>;
+
+export type LoadAddition = keyof typeof ADDITIONS;
+
+export function isAddition(load: string): load is LoadAddition {
+  return Object.hasOwn(ADDITIONS, load);
+}
 
 interface EpisodeLoadContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly load: () => ClientLoad;
+  /** The names of the run's workloads whose clients keep these open. */
+  readonly workloadsWith: (lasting: Lasting) => string[];
   /** Whether the workload bears it that some of its draws are never invoked. */
   readonly maySkip: boolean;
   /** Undefined if the run does not judge whether reads need an update. */
@@ -40,8 +63,8 @@ export class EpisodeLoad {
    *
    * @returns false if the healed cluster refuses those reads. The run's recovery judges that, so the updates stay away.
    */
-  async during(wanted: LoadRestriction | 'busy', play: () => Promise<unknown>): Promise<boolean> {
-    if (wanted === 'busy') return await this.busyDuring(play);
+  async during(wanted: LoadRestriction | LoadAddition, play: () => Promise<unknown>): Promise<boolean> {
+    if (isAddition(wanted)) return await this.addDuring(wanted, play);
     const { clock, load, maySkip, probes, patienceUs, note } = this.context;
     const only = maySkip ? wanted : 'none';
     if (only !== wanted)
@@ -65,22 +88,32 @@ export class EpisodeLoad {
     this.current = undefined;
   }
 
-  private async busyDuring(play: () => Promise<unknown>): Promise<true> {
-    const { clock, random, load } = this.context;
-    let left: number = BUSY.mostOperations;
-    const later = () => clock.setTimer(random.int(1, Math.round(2 * BUSY.meanGapUs)), add);
-    const add = (): void => {
-      // Operations that waited for a process would come after the faults.
-      if (load().hasIdleProcess && left-- > 0) load().addOperation();
-      if (left > 0) timer = later();
-    };
-    let timer = later();
+  private async addDuring(wanted: LoadAddition, play: () => Promise<unknown>): Promise<true> {
+    const addition: Addition = ADDITIONS[wanted];
+    const workloads = addition.of ? this.context.workloadsWith(addition.of) : [];
+    if (addition.of && workloads.length === 0)
+      this.context.note(`no workload has ${wanted}, so the episode adds operations of any workload`);
+    const stops = (workloads.length > 0 ? workloads : [undefined]).map((each) => this.startAdding(addition, each));
     try {
       await play();
     } finally {
-      clock.clearTimer(timer);
+      for (const stop of stops) stop();
     }
     return true;
+  }
+
+  /** @returns a function that stops it */
+  private startAdding({ perSecond, most }: Addition, workload: string | undefined): () => void {
+    const { clock, random, load } = this.context;
+    let left = most;
+    const later = () => clock.setTimer(random.int(1, Math.round(2e6 / perSecond)), add);
+    const add = (): void => {
+      // Operations that waited for a process would come after the faults.
+      if (load().hasIdleProcess && left-- > 0) load().addOperation(workload);
+      if (left > 0) timer = later();
+    };
+    let timer = later();
+    return () => clock.clearTimer(timer);
   }
 
   private restrict(only: LoadRestriction): void {

@@ -21,6 +21,7 @@ import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { noFileDamageError } from '../faults/file-damage.js';
 import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
 import { PEER_CUE_TYPES } from '../faults/typed-cues.js';
+import { isAddition } from '../load/episode-load.js';
 import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import {
@@ -194,7 +195,7 @@ function loadOf(nemesis: Nemesis, { load, episode, cue }: RoundOptions, { run }:
   if (load === 'all' || hasOwn(nemesis, 'load')) return undefined;
   const owner = `nemesis ${nemesis.name} with load=${load}`;
   if (!episode) throw new AssayError('bad-option', `${owner} needs an episode number`, 'Add episode=1.');
-  if (load === 'busy') return load;
+  if (isAddition(load)) return load;
   if (run.nodeClients)
     throw new AssayError(
       'bad-option',

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import { idleChecker } from '../../../src/core/contracts/checker.js';
+import { durationMs } from '../../../src/core/contracts/options.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
@@ -44,6 +45,36 @@ it('a busy episode adds a bounded number of operations, only during its faults',
   expect(invoked(beganUs, nextUs)).toSatisfy((busy) => busy > 100 && busy < 400);
   expect(invoked(nextUs, nextUs + 1e6)).toBeLessThan(50);
   expect(record.verdict, record.narrative.join(' ')).toBe('valid');
+});
+
+it.each([
+  ['watches', 'append', 150],
+  ['leases', 'set', 20],
+])('load=%s adds operations only to the workloads that have those', async (load, wanted, perSecond) => {
+  const lasting = (name: string, lifeOf: string): [string, Workload] => {
+    const workload = CATALOGUE.workloads.get(name) as Workload;
+    return [name, { ...workload, options: workload.options.extend({ life: durationMs(0).meta({ lifeOf }) }) }];
+  };
+  const workloads = new Map([...CATALOGUE.workloads, lasting('append', 'watch'), lasting('set', 'lease')]);
+  const cut = { shape: 'isolate-one', interval: '1ms', duration: '1500ms', load, episode: '1' };
+  const own = { workload: 'register,append,set', rate: 2, concurrency: 200, audits: false };
+  const options = run([], { ...own, nemeses: [{ name: 'partition', options: cut }] });
+  const { events, record } = await played(options, undefined, { ...CATALOGUE, workloads });
+  const [fromUs = 0, toUs = 0] = events.flatMap((event) => (event.kind === 'fault' ? event.timeUs : []));
+  const invoked = events.flatMap((event) =>
+    event.kind === 'invoke' && event.timeUs >= fromUs && event.timeUs < toUs ? event : [],
+  );
+  const added = invoked.filter(({ workload }) => workload === wanted).length;
+  expect(added / (1.5 * perSecond)).toSatisfy((ratio) => ratio > 0.6 && ratio < 1.5);
+  expect(invoked.length - added).toBeLessThan(12);
+  expect(findingsOf({ events, record })).toEqual([]);
+});
+
+it('load=watches adds other operations if no workload has watches, and the run says so', async () => {
+  const { events } = await played(run(['watches'], { rate: 2, concurrency: 40 }));
+  expect(events.filter(({ kind }) => kind === 'invoke').length).toBeGreaterThan(100);
+  const text = expect.stringContaining('no workload has watches');
+  expect(events).toContainEqual(expect.objectContaining({ kind: 'note', text }));
 });
 
 it('a steady load hides a leader that reads only after an update', async () => {
