@@ -90,6 +90,11 @@ const STEPS: Readonly<Record<string, Steps>> = {
     UNDOES_RENAME,
     UNDOES_RENAME,
   ]),
+  // Five nodes keep a quorum meanwhile.
+  'a node joins while another is down': scenario({ nodes: 5 }, [
+    membership({ change: 'replace', ...FOLLOWER }, A_WHILE),
+    kill({ ...ONE, ...THIRD, after: 'fault', until: 'end' }, AT_ONCE),
+  ]),
   'a leader that has just caught up serves a laggard': scenario({ nodes: 5, outrunsLog: false }, [
     kill({ ...ONE, ...FOLLOWER, until: 'end' }, AT_ONCE),
     ...['3', '4', '5'].map((victim) => kill({ ...ONE, victim, after: 'heal', until: 'served' }, SOON)),
@@ -104,11 +109,6 @@ const STEPS: Readonly<Record<string, Steps>> = {
   'a node returns with its data to an idle cluster': scenario({ outrunsLog: false }, [
     maintenance({ action: 'all', target: 'all', load: 'none' }, AT_ONCE),
     membership({ change: 'remove', ...FOLLOWER, after: 'heal' }, A_WHILE),
-  ]),
-  // Five nodes keep a quorum meanwhile.
-  'a node joins while another is down': scenario({ nodes: 5 }, [
-    membership({ change: 'replace', ...FOLLOWER }, A_WHILE),
-    kill({ ...ONE, ...THIRD, after: 'fault', until: 'end' }, AT_ONCE),
   ]),
   'maintenance while a snapshot is installed': scenario(SMALL, MAINTAINED_LAGGARD),
   'late answers reach a paused leader': scenario(

@@ -67,7 +67,7 @@ const MIXING: readonly ScenarioDefinition[] = [
 // biome-ignore format: a table
 const ALONE: readonly ScenarioDefinition[] = [
   { name: 'a storm',                         source: STORMS,             weight: 0,   needs: ['program'],   variants: drawStorm },
-  { name: 'a paused leader misses a snapshot', source: 'other-workloads', weight: 0,  needs: ['episodes', 'successor'], variants: sessions.throughSnapshot },
+  { name: 'a paused leader misses a snapshot', source: 'other-workloads', weight: 0,  needs: ['episodes', 'successor'], steps: sessions.THROUGH_SNAPSHOT },
   { name: 'busy clients at a lagging node',  source: 'other-workloads',  weight: 0,   needs: ['episodes', 'successor'], steps: sessions.BUSY_WITH_LAGGARD },
   { name: 'a leader that hangs',             source: 'other-workloads',  weight: 0,   needs: ['episodes', 'successor'], steps: sessions.HANGING_LEADER },
   { name: 'other long faults',               source: 'lasting-faults',   weight: 20,  needs: [],            variants: OUTAGES, drawnIn: ['promised-service'] },

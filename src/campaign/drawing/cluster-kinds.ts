@@ -57,7 +57,7 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
   guests: { scaleFor: guestRanges, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
   simulatedServers: {
     scaleFor: episodeRanges,
-    meets: (possible) => [...ofGuests(possible), 'episodes', hasSessions(possible.target) && 'sessions'],
+    meets: (possible) => [...ofGuests(possible), 'episodes', possible.target.workloads.some(isLasting) && 'sessions'],
   },
   // Servers in real time, as in Docker.
   realServers: {
@@ -78,13 +78,6 @@ function ofGuests({ target }: RunFeasibility): (ClusterTrait | false)[] {
     isRead && 'peer-messages',
     target.showsFunctions && 'functions',
   ];
-}
-
-/** Whether watches or leases share a run with a workload that has keys. Only such a run can have `load=busy`. */
-function hasSessions({ workloadGroups }: RunFeasibility['target']): boolean {
-  return workloadGroups.some(
-    (group) => group.some(isLasting) && group.some(({ options: { shape } }) => 'keys' in shape && 'uses' in shape),
-  );
 }
 
 function ofDisk({ target, kinds }: RunFeasibility): ClusterTrait | false {

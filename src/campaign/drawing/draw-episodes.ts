@@ -119,7 +119,7 @@ export class EpisodeDrawer {
     // A race is within one node, and the operations around each hold cost all nodes.
     if (isLarge(this.run) && !target.sizes().every((nodes) => isLarge({ nodes })) && schedule.some(pausesThreads))
       return false;
-    if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
+    if (!this.hasKeys && schedule.some(needsKeys)) return false;
     return !target.drawsSizes || this.run.nodes === target.nearestSize(nodes);
   }
 
@@ -150,6 +150,11 @@ export class EpisodeDrawer {
       this.hasKeys && (await withBareQuorums(faults, run, possible, this.isScript ? undefined : this.random));
     return bare || [...faults, ...(await possibleAuditNemeses(crash, run, possible))];
   }
+}
+
+/** Workloads without keys have a steady load, which only the loads for watches and leases may change. */
+function needsKeys({ options: { load } }: Steps[number]): boolean {
+  return load !== undefined && load !== 'watches' && load !== 'leases';
 }
 
 /** A run, and what each of its episodes is, in the order of their numbers. */

@@ -22,7 +22,7 @@ export const CLUSTER_TRAITS = {
   'peer-messages': "Such a program is a server, and its `peerMessages` lets faults wait for Raft's messages.",
   unsteered: 'The conformance suite and the steps by lot do not take the place of written elections.',
   episodes: 'Such a program is a server, whose runs have episodes.',
-  sessions: 'Such a server has watches or leases beside a workload with keys.',
+  sessions: 'Such a server runs a workload with watches or leases.',
   functions: 'Such a program runs in the simulator, and no run has shown that Assay cannot see its functions.',
   'real-time': 'The nodes are servers or child processes outside the simulator.',
   'test-commands': 'Test commands take the place of clients.',

@@ -7,6 +7,16 @@ export function furthestBehindFirst(sources: readonly SharedSource[], tally: Tal
   return sources.toSorted((left, right) => (used.get(left) ?? 0) - (used.get(right) ?? 0));
 }
 
+/**
+ * The scenarios of an ordered source that were never tried, although later ones were. They need a cluster that no run
+ * has had, and may wait long for one unless they begin a run.
+ */
+export async function passedOver(source: Source, slot: Slot): Promise<Offer[]> {
+  const offers = (source.isOrdered && (await source.offers?.(slot))) || [];
+  const isTried = ({ name = '' }: Offer) => slot.tried(name) > 0;
+  return offers.slice(0, offers.findLastIndex(isTried) + 1).filter((offer) => 'steps' in offer && !isTried(offer));
+}
+
 /** What the source has for the slot. Its scenarios take turns, and so do the variants of each. */
 export async function leastTriedFirst(source: Source, slot: Slot): Promise<Offer[]> {
   const offers = (await source.offers?.(slot)) ?? [];

@@ -12,7 +12,7 @@ import {
 } from '../source.js';
 import type { Sources } from '../sources/index.js';
 import { EpisodeSlots } from './episode-slots.js';
-import { furthestBehindFirst, leastTriedFirst } from './order.js';
+import { furthestBehindFirst, leastTriedFirst, passedOver } from './order.js';
 import { Survey } from './survey.js';
 
 /**
@@ -79,10 +79,10 @@ export class Scheduler {
     // The user's nemeses may leave only the faults that repeat a failure.
     for (const avoids of [true, false]) {
       const slots = new EpisodeSlots(this.search, turn, tally, avoids);
-      const fill = async (): Promise<Plan | boolean> => {
+      const fill = async (offersOf = leastTriedFirst): Promise<Plan | boolean> => {
         const slot = await slots.next();
         for (const source of furthestBehindFirst(slot.random.shuffle(this.sources.shared), tally))
-          for (const offer of await leastTriedFirst(source, slot)) {
+          for (const offer of await offersOf(source, slot)) {
             const own = { source: source.name, ...offer };
             if ('steps' in own && (await slots.add(own))) return true;
             const whole = 'plan' in own && slots.isEmpty && (await this.wholeRunOf(own, turn));
@@ -90,7 +90,7 @@ export class Scheduler {
           }
         return false;
       };
-      let filled = await fill();
+      let filled = (await fill(passedOver)) || (await fill());
       while (filled === true && !slots.isFull) filled = await fill();
       const plan = typeof filled === 'object' ? filled : await slots.plan();
       if (plan) return plan;

@@ -11,7 +11,7 @@ import { OWN_NEMESES } from './own-plugins.js';
 import { largestCluster, lastingFaults, singleNode } from './own-runs.js';
 import { storms } from './storms.js';
 import { openLeads, RARE_ASSERTIONS, rareAssertions, variations } from './variations.js';
-import { otherScenarios, writtenScenarios } from './written-scenarios.js';
+import { otherScenarios, sessionScenarios, writtenScenarios } from './written-scenarios.js';
 
 export interface Shares extends Pick<SharedSource, 'name' | 'cost' | 'isOrdered'> {
   /** Its share of the work, where runs have episodes. Default: none. */
@@ -30,7 +30,7 @@ export const SHARES: readonly Shares[] = [
   { name: STORMS,               episodes: 24, runs: 4, cost: 2, riders: false, of: storms },
   { name: 'compound-faults',    episodes: 24, isOrdered: true },
   { name: LOT_SOURCE,           episodes: 8,  runs: 2, cost: 5, of: stepsByLot },
-  { name: 'other-workloads',    episodes: 6,  isOrdered: true },
+  { name: 'other-workloads',    episodes: 12, isOrdered: true, of: sessionScenarios },
   { name: 'thread-pauses',      episodes: 2,  isOrdered: true },
   { name: 'lagging-nodes',      episodes: 2 },
   { name: 'leader-changes',     episodes: 2 },

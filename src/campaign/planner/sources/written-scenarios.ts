@@ -12,6 +12,12 @@ export function writtenScenarios({ drawer }: Search, source: string): Source {
   return { offers: async (slot) => own.flatMap((scenario) => episodesOf(scenario, slot)) };
 }
 
+/** The scenarios that name this source, if the server has watches or leases. */
+export function sessionScenarios(search: Search, source: string): Source {
+  const written = writtenScenarios(search, source);
+  return { offers: async (slot) => (slot.has('sessions') && (await written.offers?.(slot))) || [] };
+}
+
 /** With episodes, the scenarios that name this source. Otherwise all those that the cluster's random runs do not draw. */
 export function otherScenarios(search: Search, source: string): Source | undefined {
   const { drawer, episodes } = search;

@@ -166,6 +166,11 @@ describe('the sources of episodes', () => {
     expect(new Set(scripted.map(({ heal }) => heal))).toEqual(new Set([undefined]));
   });
 
+  it.each([1, 2, 3, 4])('begin a run with a scenario that suited no earlier one (seed %i)', async (seed) => {
+    const { record } = await hunted({ runs: 10, options: { seed } });
+    expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual([]);
+  });
+
   it('let the layers of a storm overlap, each at its own pace, and leave out what the user has', async () => {
     const layersOf = async (without: string[]) => {
       const { runs } = await hunted({ runs: 5, options: { without: [...onlySource('storms').without, ...without] } });
@@ -241,22 +246,19 @@ describe('the sources of episodes', () => {
     expect(runs.map(({ workload }) => workload).filter((name) => name.includes('set'))).toEqual(['set']);
   });
 
-  it('open watches at every node before a paused leader misses a snapshot, and keep them open that long', async () => {
-    const isPause = ({ name, options }: Nemeses[number]) => name === 'pause' && options.until === 'end';
-    const played = async (workload: SearchOptions['workload'], ...faults: string[]) => {
-      const without = [...onlySource('other-workloads').without, ...faults];
-      const { runs } = await hunted({ runs: 24, options: { without, workload } });
-      const episodes = runs.slice(2).flatMap((run) => episodeNumbers(run).map((number) => episodeIn(run, number)));
-      const loads = episodes.filter((each) => each.some(isPause)).map(([first]) => first?.options.load);
-      return { loads: new Set(loads), runs };
-    };
-    const { loads, runs } = await played(undefined);
-    expect(loads).toEqual(new Set(['busy']));
-    const lives = runs.slice(2).flatMap(({ workloadOptions }) => workloadOptions['watch.life'] ?? []);
-    expect(Math.min(...lives.map(optionMsOf))).toSatisfy((ms) => ms >= 12 * 400 && ms < Infinity);
-    // These hunts cannot have that first step, or do not need it.
-    for (const other of [played(ETCD.workload), played({ name: 'watch', options: {} }), played(undefined, 'packet')])
-      expect((await other).loads).toEqual(new Set([undefined]));
+  it.each([undefined, { name: 'watch', options: {} }])(
+    'add operations of watches and leases to their scenarios, and keep watches open that long (%j)',
+    async (workload) => {
+      const { runs } = await hunted({ runs: 24, options: { ...onlySource('other-workloads'), workload } });
+      const loads = nemesesOf(runs.slice(2)).flatMap(({ name, options: { load } }) => (load ? `${name} ${load}` : []));
+      expect(new Set(loads)).toEqual(new Set(['pause watches', 'packet watches', 'disk leases']));
+      const lives = runs.flatMap(({ workloadOptions }) => workloadOptions['watch.life'] ?? workloadOptions.life ?? []);
+      expect(Math.min(...lives.map(optionMsOf))).toSatisfy((ms) => ms >= 12 * 400 && ms < Infinity);
+    },
+  );
+
+  it('give those scenarios no share if no workload has watches or leases', () => {
+    expect(long.bySource).not.toHaveProperty('other-workloads');
   });
 
   /** A hunt in which every run has one failure, twice and right after a kill. */
