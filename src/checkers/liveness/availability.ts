@@ -86,6 +86,8 @@ export class Availability implements ProgressRule {
    */
   private readonly askedUs = new Map<ReadOrUpdate, Micros>();
   private readonly servedUs = new Map<ReadOrUpdate, Micros>();
+  /** The operations that were in flight when the recovery began, and did not end in its first half. */
+  private readonly hanging = new Set<InvokeEvent>();
   /** Operations invoked after the recovery began that did not succeed. Only the first few. */
   private readonly unserved: { readonly invoke: InvokeEvent; readonly completion: CompletionEvent }[] = [];
   /** For each key: `ok` if a final read succeeded, otherwise the last one that did not. */
@@ -128,9 +130,7 @@ export class Availability implements ProgressRule {
           const { tcp, changedUs } = this.health;
           if (tcp.untilUs > (this.phases.get('heal') ?? 0))
             this.tcpWaitUs = Math.min(tcp.untilUs, event.timeUs) - changedUs;
-          // Treat operations still in flight as invoked at the start of the recovery. Otherwise a cluster on which all
-          // clients hang would count as untested instead of failing.
-          for (const invoke of this.outstanding.values()) this.askedUs.set(readOrUpdateOf(invoke), event.timeUs);
+          for (const invoke of this.outstanding.values()) this.hanging.add(invoke);
         }
         break;
       case 'invoke':
@@ -173,20 +173,12 @@ export class Availability implements ProgressRule {
         anomalies: [],
       };
     }
-    // Find the services that were not really tested: clients never invoked them, or first did so in the second half of
-    // the time allowed.
-    const untested = missing.filter(
-      (service) => (this.askedUs.get(service) ?? boundUs) > recoveryAt + this.recoveryUs / 2,
-    );
-    if (untested.length > 0 && untested.length === missing.length) {
-      // Give the reason `thin-evidence` only if the cluster was serving and the clients were idle. Clients that were
-      // stuck on a failing cluster had no chance to invoke anything.
-      const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
+    if (missing.length > 0 && !missing.some((service) => this.wasTested(service, recoveryAt))) {
       return {
         ...base,
         verdict: 'unknown',
-        ...(wasIdle && { reason: 'thin-evidence' }),
-        summary: `Clients invoked no ${untested.join(' and no ')} soon enough after all faults were healed, so the run does not show whether the cluster recovers.`,
+        ...(this.wereClientsIdle && { reason: 'thin-evidence' }),
+        summary: `Clients invoked no ${missing.join(' and no ')} soon enough after all faults were healed, so the run does not show whether the cluster recovers.`,
         anomalies: [],
       };
     }
@@ -224,6 +216,20 @@ export class Availability implements ProgressRule {
     return { ...base, verdict: 'valid', summary, anomalies };
   }
 
+  /** Whether the cluster served, and clients were free. Clients that are stuck on a failing cluster cannot invoke anything. */
+  private get wereClientsIdle(): boolean {
+    return this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
+  }
+
+  /**
+   * Whether clients asked for the service in the first half of the time allowed. An earlier operation counts while it keeps
+   * its client from asking, so that a cluster on which all clients hang fails.
+   */
+  private wasTested(service: ReadOrUpdate, recoveryAt: Micros): boolean {
+    if ((this.askedUs.get(service) ?? Infinity) <= recoveryAt + this.recoveryUs / 2) return true;
+    return !this.wereClientsIdle && [...this.hanging].some((invoke) => readOrUpdateOf(invoke) === service);
+  }
+
   /** Records which service an invocation uses. Skips the final reads, which {@link finalReads} tracks. */
   private observeAsked(invoke: InvokeEvent): void {
     if (this.phases.has('final')) return;
@@ -245,7 +251,9 @@ export class Availability implements ProgressRule {
       }
     }
     const recoveryAt = this.phases.get('recovery');
-    if (recoveryAt === undefined || invoke.timeUs < recoveryAt) return;
+    if (recoveryAt === undefined) return;
+    if (event.timeUs <= recoveryAt + this.recoveryUs / 2) this.hanging.delete(invoke);
+    if (invoke.timeUs < recoveryAt) return;
     if (event.kind === 'ok') {
       const service = readOrUpdateOf(event);
       if (!this.servedUs.has(service)) this.servedUs.set(service, event.timeUs);

@@ -70,8 +70,22 @@ it('a cluster has not recovered if operations succeed too late', async () => {
 
 it('operations that were invoked before the end of the heal do not count', async () => {
   const early = [invoke(950, 1, 'write'), RECOVERY];
-  const result = await judge(...LOAD, ...early, { ...done(0, 1100, 1, 'write')[1] } as RunEvent, phase(2100, 'final'));
-  expect(result.verdict).toBe('invalid');
+  const served = [done(0, 1100, 1, 'write')[1] as RunEvent, ...done(1200, 1250, 1, 'read')];
+  const result = await judge(...LOAD, ...early, ...served, invoke(1300, 1, 'write'), phase(2100, 'final'));
+  expect(result.anomalies[0]?.title).toContain('no update succeeded');
+});
+
+const WROTE = done(1200, 1300, 2, 'write');
+
+it.each([
+  ['succeeds, and no client reads again', [done(0, 1010, 1, 'read')[1] as RunEvent, ...WROTE], 'unknown'],
+  ['times out, and no client invokes anything', [info(1100, 1, 'read')], 'unknown'],
+  ['hangs, while idle clients only write', WROTE, 'unknown'],
+  ['hangs, and so keeps the only client', [], 'invalid'],
+  ['times out late, and so keeps the only client', [info(1900, 1, 'read')], 'invalid'],
+])('a read that is in flight at the heal %s', async (_, events, verdict) => {
+  const result = await judge(...LOAD, invoke(950, 1, 'read'), RECOVERY, ...events, phase(2100, 'final'));
+  expect(result.verdict).toBe(verdict);
 });
 
 it('a kind of operation that no client invoked after the heal is not required', async () => {
