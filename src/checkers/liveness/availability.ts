@@ -86,7 +86,7 @@ export class Availability implements ProgressRule {
    */
   private readonly askedUs = new Map<ReadOrUpdate, Micros>();
   private readonly servedUs = new Map<ReadOrUpdate, Micros>();
-  /** The operations that were in flight when the recovery began, and did not end in its first half. */
+  /** The operations that were in flight when the recovery began, and neither ended in its first half nor succeeded in time. */
   private readonly hanging = new Set<InvokeEvent>();
   /** Operations invoked after the recovery began that did not succeed. Only the first few. */
   private readonly unserved: { readonly invoke: InvokeEvent; readonly completion: CompletionEvent }[] = [];
@@ -173,20 +173,23 @@ export class Availability implements ProgressRule {
         anomalies: [],
       };
     }
-    if (missing.length > 0 && !missing.some((service) => this.wasTested(service, recoveryAt))) {
+    const wasTested = missing.some((service) => this.wasTested(service, recoveryAt));
+    const anomalies = [
+      ...(this.options.readsFirst?.anomaly ? [this.options.readsFirst.anomaly] : []),
+      ...(wasTested ? [this.notRecovered(missing, recoveryAt)] : []),
+      ...(this.phases.has('end') ? this.lostFinalReads() : []),
+    ];
+    if (missing.length > 0 && anomalies.length === 0) {
+      // Clients that were stuck on a failing cluster had no chance to invoke anything, so that is no thin evidence.
+      const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
       return {
         ...base,
         verdict: 'unknown',
-        ...(this.wereClientsIdle && { reason: 'thin-evidence' }),
+        ...(wasIdle && { reason: 'thin-evidence' }),
         summary: `Clients invoked no ${missing.join(' and no ')} soon enough after all faults were healed, so the run does not show whether the cluster recovers.`,
-        anomalies: [],
+        anomalies,
       };
     }
-    const anomalies = [
-      ...(this.options.readsFirst?.anomaly ? [this.options.readsFirst.anomaly] : []),
-      ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
-      ...(this.phases.has('end') ? this.lostFinalReads() : []),
-    ];
     const { hasUnhealedLinks, slowMachines } = this.health;
     if (anomalies.length > 0 && (hasUnhealedLinks || slowMachines.size > 0)) {
       const what = hasUnhealedLinks ? 'its network' : 'a slow state machine';
@@ -216,18 +219,14 @@ export class Availability implements ProgressRule {
     return { ...base, verdict: 'valid', summary, anomalies };
   }
 
-  /** Whether the cluster served, and clients were free. Clients that are stuck on a failing cluster cannot invoke anything. */
-  private get wereClientsIdle(): boolean {
-    return this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
-  }
-
   /**
    * Whether clients asked for the service in the first half of the time allowed. An earlier operation counts while it keeps
    * its client from asking, so that a cluster on which all clients hang fails.
    */
   private wasTested(service: ReadOrUpdate, recoveryAt: Micros): boolean {
     if ((this.askedUs.get(service) ?? Infinity) <= recoveryAt + this.recoveryUs / 2) return true;
-    return !this.wereClientsIdle && [...this.hanging].some((invoke) => readOrUpdateOf(invoke) === service);
+    const wereClientsFree = !this.wasBusy && [...this.asked].some((each) => this.servedInTime(each, recoveryAt));
+    return !wereClientsFree && [...this.hanging].some((invoke) => readOrUpdateOf(invoke) === service);
   }
 
   /** Records which service an invocation uses. Skips the final reads, which {@link finalReads} tracks. */
@@ -252,7 +251,7 @@ export class Availability implements ProgressRule {
     }
     const recoveryAt = this.phases.get('recovery');
     if (recoveryAt === undefined) return;
-    if (event.timeUs <= recoveryAt + this.recoveryUs / 2) this.hanging.delete(invoke);
+    if (event.timeUs <= recoveryAt + this.recoveryUs / (event.kind === 'ok' ? 1 : 2)) this.hanging.delete(invoke);
     if (invoke.timeUs < recoveryAt) return;
     if (event.kind === 'ok') {
       const service = readOrUpdateOf(event);

@@ -81,11 +81,27 @@ it.each([
   ['succeeds, and no client reads again', [done(0, 1010, 1, 'read')[1] as RunEvent, ...WROTE], 'unknown'],
   ['times out, and no client invokes anything', [info(1100, 1, 'read')], 'unknown'],
   ['hangs, while idle clients only write', WROTE, 'unknown'],
+  ['succeeds late, and no client invokes anything', [done(0, 1600, 1, 'read')[1] as RunEvent], 'unknown'],
+  [
+    'hangs, and only the second write succeeds',
+    [invoke(1010, 3, 'write'), info(1100, 3, 'write'), ...WROTE],
+    'unknown',
+  ],
   ['hangs, and so keeps the only client', [], 'invalid'],
   ['times out late, and so keeps the only client', [info(1900, 1, 'read')], 'invalid'],
 ])('a read that is in flight at the heal %s', async (_, events, verdict) => {
   const result = await judge(...LOAD, invoke(950, 1, 'read'), RECOVERY, ...events, phase(2100, 'final'));
   expect(result.verdict).toBe(verdict);
+});
+
+it('a client that hangs until the final reads is not taken for a free one', async () => {
+  expect((await judge(...LOAD, invoke(950, 2, 'write'), RECOVERY, ...END)).verdict).toBe('invalid');
+});
+
+it('a final read without an answer is reported even if no client has read since the heal', async () => {
+  const lost = [phase(2000, 'final'), invoke(2010, 1, 'read', { key: 'k7' }), phase(2100, 'end')];
+  const { anomalies } = await judge(...LOAD, RECOVERY, ...WROTE, ...lost);
+  expect(anomalies.map(({ title }) => title)).toEqual([expect.stringContaining('1 final read did not succeed')]);
 });
 
 it('a kind of operation that no client invoked after the heal is not required', async () => {
