@@ -8,13 +8,14 @@ import type { ExpectedEffect } from '../store/caveats.js';
 
 /** "I" or "member n1", but neither "the log of member n1" nor "server-1.log". */
 const MEMBER =
-  /(?<!\b(of|on|for) (the |this )?)\b(member|node|peer|server|replica|leader|I|we)\b([ -]([^\s/]*\d[^\s/]*(?<!:|\.(log|wal|snap|db|tmp|pem))|N))?/;
+  /(?<!\b(of|on|for) (the |this )?)\b(member|node|peer|server|replica|leader|I|we)\b([ -]([^\s/]*\d[^\s/]*(?<!:|[ -][^\s.]*\.[a-z]+|\.(log|wal|snap|db|tmp|pem))|N))?/;
 
 /** "has been permanently removed", whatever follows. */
 const WAS_REMOVED = /( has| have| \w+ly)* (am|is|are|was|were|been|got)( \w+ly)* removed\b/;
 
 /** "removed, stopping", but not "removed a segment". */
-const REMOVED_WITHOUT_OBJECT = /( \w+ly)* removed($|[.;!"]| by\b|[,:] \w+ing\b)/;
+const REMOVED_WITHOUT_OBJECT =
+  /( \w+ly)* removed($|[.;!"]| by\b|[,:] (stop|shut|exit|quit|leav|terminat|abort|halt|clos|step)\w*ing\b)/;
 
 const MEMBER_WAS_REMOVED = new RegExp(`${MEMBER.source}(${WAS_REMOVED.source}|${REMOVED_WITHOUT_OBJECT.source})`, 'i');
 

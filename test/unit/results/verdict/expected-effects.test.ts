@@ -46,6 +46,8 @@ it.each<[string, MarkReason, string, string | undefined]>([
   ['crashes', 'no-member', 'member n1 removed: shutting down', 'removed-exit'],
   ['crashes', 'no-member', '{"msg":"member removed"}', 'removed-exit'],
   ['crashes', 'no-member', 'member etcd-1.example.com was removed', 'removed-exit'],
+  ['crashes', 'no-member', 'server-1.sst was removed', undefined],
+  ['crashes', 'no-member', 'node n1 removed: missing segment', undefined],
   ['crashes', 'no-member', 'data directory of this node was removed', undefined],
   ['crashes', 'no-member', 'leader wrongly removed committed entries', undefined],
   ['crashes', 'no-member', 'node n1 removed segment 12', undefined],
