@@ -256,6 +256,11 @@ export class ClientLoad {
     return this.idle.length > 0;
   }
 
+  /** The share of the processes that have no operation. */
+  get idleShare(): number {
+    return this.idle.length / this.workers.length;
+  }
+
   /** Number of the {@link outstandingOperations}. */
   get outstanding(): number {
     return this.context.combined ? this.outstandingOperations.length : this.workers.length - this.idle.length;

@@ -25,6 +25,9 @@ const ADDITIONS = {
   leases: { of: 'lease', perSecond: 20, most: 600 },
 } as const satisfies Record<string, Addition>;
 
+/** One workload's added operations leave this share of the clients to the others, even if they hang at a paused node. */
+const SPARED_CLIENTS = 1 / 4;
+
 export type LoadAddition = keyof typeof ADDITIONS;
 
 export function isAddition(load: string): load is LoadAddition {
@@ -105,11 +108,12 @@ export class EpisodeLoad {
   /** @returns a function that stops it */
   private startAdding({ perSecond, most }: Addition, workload: string | undefined): () => void {
     const { clock, random, load } = this.context;
+    const spared = workload === undefined ? 0 : SPARED_CLIENTS;
     let left = most;
     const later = () => clock.setTimer(random.int(1, Math.round(2e6 / perSecond)), add);
     const add = (): void => {
       // Operations that waited for a process would come after the faults.
-      if (load().hasIdleProcess && left-- > 0) load().addOperation(workload);
+      if (load().idleShare > spared && left-- > 0) load().addOperation(workload);
       if (left > 0) timer = later();
     };
     let timer = later();

@@ -47,15 +47,17 @@ it('a busy episode adds a bounded number of operations, only during its faults',
   expect(record.verdict, record.narrative.join(' ')).toBe('valid');
 });
 
+function lasting(name: string, lifeOf: string): [string, Workload] {
+  const workload = CATALOGUE.workloads.get(name) as Workload;
+  return [name, { ...workload, options: workload.options.extend({ life: durationMs(0).meta({ lifeOf }) }) }];
+}
+
+const workloads = new Map([...CATALOGUE.workloads, lasting('append', 'watch'), lasting('set', 'lease')]);
+
 it.each([
   ['watches', 'append', 150],
   ['leases', 'set', 20],
 ])('load=%s adds operations only to the workloads that have those', async (load, wanted, perSecond) => {
-  const lasting = (name: string, lifeOf: string): [string, Workload] => {
-    const workload = CATALOGUE.workloads.get(name) as Workload;
-    return [name, { ...workload, options: workload.options.extend({ life: durationMs(0).meta({ lifeOf }) }) }];
-  };
-  const workloads = new Map([...CATALOGUE.workloads, lasting('append', 'watch'), lasting('set', 'lease')]);
   const cut = { shape: 'isolate-one', interval: '1ms', duration: '1500ms', load, episode: '1' };
   const own = { workload: 'register,append,set', rate: 2, concurrency: 200, audits: false };
   const options = run([], { ...own, nemeses: [{ name: 'partition', options: cut }] });
@@ -68,6 +70,17 @@ it.each([
   expect(added / (1.5 * perSecond)).toSatisfy((ratio) => ratio > 0.6 && ratio < 1.5);
   expect(invoked.length - added).toBeLessThan(12);
   expect(findingsOf({ events, record })).toEqual([]);
+});
+
+it('load=watches leaves clients to the other workloads while its own operations hang', async () => {
+  const pause = { target: 'all', interval: '1ms', duration: '800ms', load: 'watches', episode: '1' };
+  const own = { workload: 'register,append', rate: 0.1, concurrency: 20, operationTimeoutMs: 5000, audits: false };
+  const options = run([], { ...own, nemeses: [{ name: 'pause', options: pause }] });
+  const { events } = await played(options, undefined, { ...CATALOGUE, workloads });
+  let open = 0;
+  const counts = events.map(({ kind }) => (open += kind === 'invoke' ? 1 : -Number(/^(ok|fail|info)$/.test(kind))));
+  const healed = events.findLastIndex(({ kind }) => kind === 'fault');
+  expect(Math.max(...counts.slice(0, healed))).toSatisfy((most) => most >= 15 && most < 19);
 });
 
 it('load=watches adds other operations if no workload has watches, and the run says so', async () => {

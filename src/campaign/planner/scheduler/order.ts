@@ -8,13 +8,14 @@ export function furthestBehindFirst(sources: readonly SharedSource[], tally: Tal
 }
 
 /**
- * The scenarios of an ordered source that were never tried, although later ones were. They need a cluster that no run
- * has had, and may wait long for one unless they begin a run.
+ * The scenarios of an ordered source that were never tried, although this search has played a later one, or one twice. They
+ * need a cluster that no run has had, and may wait long for one unless they begin a run.
  */
 export async function passedOver(source: Source, slot: Slot): Promise<Offer[]> {
   const offers = (source.isOrdered && (await source.offers?.(slot))) || [];
-  const isTried = ({ name = '' }: Offer) => slot.tried(name) > 0;
-  return offers.slice(0, offers.findLastIndex(isTried) + 1).filter((offer) => 'steps' in offer && !isTried(offer));
+  const turns = offers.map(({ name = '' }) => slot.triedTonight(name));
+  const reached = turns.some((each) => each > 1) ? offers.length : turns.findLastIndex(Boolean) + 1;
+  return offers.slice(0, reached).filter((offer) => 'steps' in offer && slot.tried(offer.name ?? '') === 0);
 }
 
 /** What the source has for the slot. Its scenarios take turns, and so do the variants of each. */

@@ -7,6 +7,8 @@ import type { SearchEnvironment, SearchOptions } from '../../../../../src/campai
 import { triggersOf } from '../../../../../src/campaign/planner/memory/causes.js';
 import { episodeIn as rememberedEpisodeIn } from '../../../../../src/campaign/planner/memory/remembered.js';
 import { tallyRun } from '../../../../../src/campaign/planner/memory/tally.js';
+import { passedOver } from '../../../../../src/campaign/planner/scheduler/order.js';
+import type { Slot } from '../../../../../src/campaign/planner/source.js';
 import { SHARES } from '../../../../../src/campaign/planner/sources/shares.js';
 import { coverageOfRun } from '../../../../../src/campaign/runs/campaign-coverage.js';
 import { EpisodesObserver } from '../../../../../src/campaign/runs/observers/episodes.js';
@@ -166,8 +168,23 @@ describe('the sources of episodes', () => {
     expect(new Set(scripted.map(({ heal }) => heal))).toEqual(new Set([undefined]));
   });
 
-  it.each([1, 2, 3, 4])('begin a run with a scenario that suited no earlier one (seed %i)', async (seed) => {
-    const { record } = await hunted({ runs: 10, options: { seed } });
+  it.each([
+    [[1, 0, 1, 0], [0, 0, 0, 0], 'b'],
+    [[1, 1, 0, 0], [0, 0, 0, 0], ''],
+    [[2, 1, 1, 0], [0, 0, 0, 0], 'd'],
+    [[0, 0, 0, 0], [0, 0.9, 0, 0.9], ''],
+    [[0, 0, 0, 1], [1, 0.9, 0, 0], 'c'],
+  ])('have passed over these scenarios, after %j tries here and %j elsewhere: "%s"', async (here, elsewhere, names) => {
+    const all = [...'abcd'];
+    const source = { isOrdered: true, offers: async () => all.map((name) => ({ name, steps: [] })) } as const;
+    const triedTonight = (name: string) => Number(here[all.indexOf(name)]);
+    const tried = (name: string) => triedTonight(name) + Number(elsewhere[all.indexOf(name)]);
+    const offers = await passedOver(source, { tried, triedTonight } as Slot);
+    expect(offers.map(({ name }) => name).join('')).toBe(names);
+  });
+
+  it('begin a run with a scenario that was passed over, and so soon have tried all', async () => {
+    const { record } = await hunted({ runs: 10 });
     expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual([]);
   });
 
