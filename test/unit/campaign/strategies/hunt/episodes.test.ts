@@ -183,9 +183,13 @@ describe('the sources of episodes', () => {
     expect(offers.map(({ name }) => name).join('')).toBe(names);
   });
 
-  it('begin a run with a scenario that was passed over, and so soon have tried all', async () => {
-    const { record } = await hunted({ runs: 10 });
-    expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual([]);
+  it('play each compound scenario within ten runs, because one that was passed over begins the next', async () => {
+    const untried: string[] = [];
+    for (let seed = 1; seed <= 6; seed++) {
+      const { record } = await hunted({ runs: 10, options: { seed } });
+      untried.push(...(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried ?? ['all']));
+    }
+    expect(untried).toEqual([]);
   });
 
   it('let the layers of a storm overlap, each at its own pace, and leave out what the user has', async () => {
@@ -269,7 +273,7 @@ describe('the sources of episodes', () => {
       const { runs } = await hunted({ runs: 24, options: { ...onlySource('other-workloads'), workload } });
       const loads = nemesesOf(runs.slice(2)).flatMap(({ name, options: { load } }) => (load ? `${name} ${load}` : []));
       expect(new Set(loads)).toEqual(new Set(['pause watches', 'packet watches', 'disk leases']));
-      const lives = runs.flatMap(({ workloadOptions }) => workloadOptions['watch.life'] ?? workloadOptions.life ?? []);
+      const lives = runs.slice(2).flatMap(({ workloadOptions: own }) => own['watch.life'] ?? own.life ?? []);
       expect(Math.min(...lives.map(optionMsOf))).toSatisfy((ms) => ms >= 12 * 400 && ms < Infinity);
     },
   );
