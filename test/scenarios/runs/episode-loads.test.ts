@@ -61,7 +61,8 @@ it.each([
   const cut = { shape: 'isolate-one', interval: '1ms', duration: '1500ms', load, episode: '1' };
   const own = { workload: 'register,append,set', rate: 2, concurrency: 200, audits: false };
   const options = run([], { ...own, nemeses: [{ name: 'partition', options: cut }] });
-  const { events, record } = await played(options, undefined, { ...CATALOGUE, workloads });
+  const result = await played(options, undefined, { ...CATALOGUE, workloads });
+  const { events } = result;
   const [fromUs = 0, toUs = 0] = events.flatMap((event) => (event.kind === 'fault' ? event.timeUs : []));
   const invoked = events.flatMap((event) =>
     event.kind === 'invoke' && event.timeUs >= fromUs && event.timeUs < toUs ? event : [],
@@ -69,7 +70,7 @@ it.each([
   const added = invoked.filter(({ workload }) => workload === wanted).length;
   expect(added / (1.5 * perSecond)).toSatisfy((ratio) => ratio > 0.6 && ratio < 1.5);
   expect(invoked.length - added).toBeLessThan(12);
-  expect(findingsOf({ events, record })).toEqual([]);
+  expect(findingsOf(result)).toEqual([]);
 });
 
 it('load=watches leaves clients to the other workloads while its own operations hang', async () => {
