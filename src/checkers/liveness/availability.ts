@@ -179,7 +179,8 @@ export class Availability implements ProgressRule {
       ...(wasTested ? [this.notRecovered(missing, recoveryAt)] : []),
       ...(this.phases.has('end') ? this.lostFinalReads() : []),
     ];
-    if (missing.length > 0 && anomalies.length === 0) {
+    // If nothing was served in time, that time may be too short for the final reads as well.
+    if (missing.length > 0 && !wasTested && (anomalies.length === 0 || !this.servedAny(recoveryAt))) {
       // Clients that were stuck on a failing cluster had no chance to invoke anything, so that is no thin evidence.
       const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
       return {
@@ -187,7 +188,7 @@ export class Availability implements ProgressRule {
         verdict: 'unknown',
         ...(wasIdle && { reason: 'thin-evidence' }),
         summary: `Clients invoked no ${missing.join(' and no ')} soon enough after all faults were healed, so the run does not show whether the cluster recovers.`,
-        anomalies,
+        anomalies: [],
       };
     }
     const { hasUnhealedLinks, slowMachines } = this.health;
@@ -225,7 +226,7 @@ export class Availability implements ProgressRule {
    */
   private wasTested(service: ReadOrUpdate, recoveryAt: Micros): boolean {
     if ((this.askedUs.get(service) ?? Infinity) <= recoveryAt + this.recoveryUs / 2) return true;
-    const wereClientsFree = !this.wasBusy && [...this.asked].some((each) => this.servedInTime(each, recoveryAt));
+    const wereClientsFree = !this.wasBusy && this.servedAny(recoveryAt);
     return !wereClientsFree && [...this.hanging].some((invoke) => readOrUpdateOf(invoke) === service);
   }
 
@@ -272,6 +273,10 @@ export class Availability implements ProgressRule {
   private servedInTime(service: ReadOrUpdate, recoveryAt: Micros): boolean {
     const servedUs = this.servedUs.get(service);
     return servedUs !== undefined && servedUs <= recoveryAt + this.recoveryUs;
+  }
+
+  private servedAny(recoveryAt: Micros): boolean {
+    return [...this.asked].some((service) => this.servedInTime(service, recoveryAt));
   }
 
   private recoveredAfterUs(recoveryAt: Micros): Micros {
