@@ -30,7 +30,7 @@ export const BUSY_WITH_LAGGARD: Steps = [
 
 /**
  * Clients take leases, and renew them elsewhere while the leader hangs in a sync. That lasts for about five elections, so
- * that the leader takes the shorter leases for expired. Then the next leader hangs in a pause.
+ * that the old leader believes the shorter leases have expired. Then the next leader hangs in a pause.
  */
 export const HANGING_LEADER: Steps = [
   disk(

@@ -64,7 +64,7 @@ export class MajorityFirstHealer {
     this.awaited.clear();
     for (const planned of nemeses.filter(({ cue, at, after }) => !cue && !at && after !== 'rounds'))
       this.awaited.set(planned, planned.episode ? (planned.rounds ?? 1) : 1);
-    // The judge waits for a read and an update, which an episode with a load of its own may lack. So that is healed at once.
+    // An episode with the option `load` is healed at once, because it may lack the read and the update that the judge waits for.
     for (const planned of nemeses.filter(({ load }) => load)) this.awaited.set(planned, Number.POSITIVE_INFINITY);
   }
 

@@ -274,7 +274,7 @@ describe('the sources of episodes', () => {
       const loads = nemesesOf(runs.slice(2)).flatMap(({ name, options: { load } }) => (load ? `${name} ${load}` : []));
       expect(new Set(loads)).toEqual(new Set(['pause watches', 'packet watches', 'disk leases']));
       const lives = runs.slice(2).flatMap(({ workloadOptions: own }) => own['watch.life'] ?? own.life ?? []);
-      // Twelve elections, of which a run draws at least 0.9.
+      // Twelve elections of 400 ms. Each run scales its times by a factor of at least 0.9.
       expect(Math.min(...lives.map(optionMsOf))).toSatisfy((ms) => ms >= 0.9 * 12 * 400 && ms < Infinity);
     },
   );
