@@ -37,6 +37,6 @@ it('Docker cannot stage the cases, and names the simulator', async () => {
 
 it('a case is refused for a system that nothing can steer, and for the wrong number of nodes', async () => {
   expect(await command(`run pbft --scenario ${NAME}`)).toMatchObject({ exitCode: 254 });
-  const stderr = expect.stringContaining('and the cluster has 7');
+  const stderr = expect.stringContaining('and you passed --nodes 7');
   expect(await command(`run raft --scenario ${NAME} --nodes 7`)).toMatchObject({ exitCode: 254, stderr });
 });

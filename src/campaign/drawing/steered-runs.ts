@@ -69,9 +69,8 @@ export async function obstacleToSteps(
 ): Promise<string | undefined> {
   const { target } = drawer;
   const { system, backend, catalogue, givenOptions } = target;
-  const { leastNodes = 1 } = system;
-  const size = target.drawsSizes ? Math.max(leastNodes, target.nearestSize(nodes)) : target.plain(0).nodes;
-  if (size !== nodes) return `it needs ${count(nodes, 'node')}, and the cluster has ${size}`;
+  const forbidden = target.whyForbidsSize(nodes);
+  if (forbidden) return `it needs ${count(nodes, 'node')}, and ${forbidden}`;
   const possible = await drawer.possible();
   const options = target.chosenOptions();
   const all = await findPlugin('backend', backend, catalogue.backends).abilities(system, undefined, options);

@@ -1,5 +1,5 @@
 import { defaultBackendOf, nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { keepsSize, type System } from '../../core/contracts/system.js';
+import { keepsSize, type System, whyAdapterForbidsSize } from '../../core/contracts/system.js';
 import { variesOptions } from '../../core/contracts/system-groups.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
@@ -23,6 +23,8 @@ export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'
   readonly episodes?: boolean;
   /** Options that will replace the drawn ones. A run is drawn again if it is impossible with them. Default: none. */
   readonly fixed?: Partial<RunOptions>;
+  /** Whether random runs keep the system's `defaultNodes`. Unlike `nodes`, that forbids no other size. Default: false. */
+  readonly keepsSize?: boolean;
 }
 
 export function systemAndBackendOf(
@@ -192,11 +194,21 @@ export class TargetSystem {
     return (
       (this.givenOptions.nodes ?? this.givenOptions.withTraitors) === undefined &&
       takesAnySize &&
+      !this.givenOptions.keepsSize &&
       !keepsSize(this.system)
     );
   }
 
-  /** The sizes of clusters. One is repeated to make it more likely. */
+  /** Why no run of the campaign may have so many nodes. Undefined if a run that needs them gets them. */
+  whyForbidsSize(nodes: number): string | undefined {
+    const { nodes: chosen, withTraitors } = this.givenOptions;
+    if (chosen !== undefined) return nodes === chosen ? undefined : `you passed --nodes ${chosen}`;
+    if (withTraitors !== undefined && nodes !== this.system.defaultNodes)
+      return 'your number of traitors suits one size';
+    return whyAdapterForbidsSize(this.system, nodes);
+  }
+
+  /** The sizes of random runs. One is repeated to make it more likely. */
   sizes(): readonly number[] {
     const { leastNodes = 1, defaultNodes } = this.system;
     if (!this.drawsSizes) return [this.givenOptions.nodes ?? defaultNodes];

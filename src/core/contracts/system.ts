@@ -453,16 +453,26 @@ export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared =
   settingsHash?(options: z.output<Schema>): string | undefined;
 }
 
-/**
- * Whether campaigns must use `defaultNodes` unless the user gives `--nodes`. A server that knows of no peers, or of a
- * fixed list, would be blamed for any other size.
- */
+/** Whether random runs have `defaultNodes` unless the user gives `--nodes`. A run that needs another size may still have it. */
 export function keepsSize(system: System): boolean {
   const { defaultNodes, assumedNodes, varies, leastNodes = 1, mostNodes } = system;
   if (isToleranceForOneSize(system)) return true;
   // Limits that allow only one size need no further rule.
   if (varies === true || leastNodes === mostNodes) return false;
   return defaultNodes === 1 || !(variesOptions(system) ?? defaultNodes === assumedNodes);
+}
+
+/** Why the adapter forbids campaigns a cluster of this size. Undefined if it does not. */
+export function whyAdapterForbidsSize(system: System, nodes: number): string | undefined {
+  const { defaultNodes, varies, leastNodes = 1, mostNodes } = system;
+  if (nodes === defaultNodes) return undefined;
+  if (nodes < leastNodes) return `the adapter has \`leastNodes: ${leastNodes}\``;
+  if (nodes > (mostNodes ?? Infinity)) return `the adapter has \`mostNodes: ${mostNodes}\``;
+  if (varies === false) return 'the adapter has `varies: false`';
+  if (isToleranceForOneSize(system)) return `the adapter's \`byzantine\` promise is for ${defaultNodes} nodes only`;
+  // Several servers that know of no peers would each start well, and be blamed for their different answers.
+  const isAlone = defaultNodes === 1 && varies !== true && mostNodes === undefined;
+  return isAlone ? 'the adapter describes a single server; set `mostNodes` if it can have peers' : undefined;
 }
 
 /** The number of nodes for a search that wants few: three, if the system allows that. */

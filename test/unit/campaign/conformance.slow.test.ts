@@ -128,7 +128,7 @@ describe('a run of cases', () => {
     const { state } = await suiteFor({ nodes: 3, without: ['kill'] });
     for (const { name, nodes, needs = [] } of CONFORMANCE_CASES) {
       const row = state.cases.find((each) => each.name === name);
-      if (nodes !== 3) expect(row?.reason).toBe(`it needs ${nodes} nodes, and the cluster has 3`);
+      if (nodes !== 3) expect(row?.reason).toBe(`it needs ${nodes} nodes, and you passed --nodes 3`);
       else if (needs.includes('kill')) expect(row?.reason).toBe('your choice of faults rules out kill');
       expect(row?.result).toBe(nodes !== 3 || needs.includes('kill') ? 'ruled-out' : 'unplayed');
     }

@@ -14,16 +14,15 @@ import type { CertifyOptions } from './options.js';
 
 /**
  * Draws the runs of a certification in this backend. Only an adapter with `varies` says that other options are safe, so
- * any other keeps its options. A TypeScript state machine then keeps its number of nodes too.
+ * any other keeps its options. The random runs of a TypeScript state machine then keep its number of nodes too.
  */
 export function drawerFor(options: CertifyOptions, backend: string, catalogue: Catalogue, episodes = false): RunDrawer {
-  const { systemOptions, onlyWorkload: workload, startTimeoutMs } = options;
+  const { systemOptions, onlyWorkload: workload, startTimeoutMs, nodes } = options;
   const system = findSystem(options, catalogue);
   const isFitted = suitsDrawnRuns({ system, traits: traitsOf(backend, catalogue) });
-  const nodes = options.nodes ?? (isFitted ? undefined : system.defaultNodes);
   const fixed = { ...(!episodes && variesOptions(system) !== true && { systemOptions }), ...loadChosenIn(options) };
   const given = { system: system.name, systemOptions, backend, nodes, workload, startTimeoutMs, episodes, fixed };
-  return new RunDrawer(given, catalogue);
+  return new RunDrawer({ ...given, keepsSize: !isFitted }, catalogue);
 }
 
 /** Whether drawn faults and loads suit the cluster, because its options are drawn with them or its pace is measured. */
