@@ -5,8 +5,10 @@ import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import { untilTcpResumes } from './faults/tcp-waits.js';
 import { endsAtStandstill } from './features/early-end.js';
+import { maySkipDraws } from './features/fault-load.js';
 import { addLoadFeatures, type EarlyFeatures } from './features/features.js';
 import { Clients } from './load/clients.js';
+import { RecoveryProbes } from './load/recovery-probes.js';
 import { leanPollIntervals } from './load/status-poller.js';
 import type { RunPlan } from './plan/plan-run.js';
 import { untilQuiescent } from './rest/quiescence.js';
@@ -87,8 +89,13 @@ export class RunPhases implements PhaseDriver {
     const patienceMs = isStuck ? Math.min(recoveryMs, clients.electionsMs) : liveness.health.slowdown * recoveryMs;
     const recoveryDeadlineUs = clock.nowUs() + usFromMs(patienceMs);
     recovery.begin(clock.nowUs());
+    const period = { fromUs: clock.nowUs(), durationUs: usFromMs(patienceMs) };
+    const probes = new RecoveryProbes(load, recovery, period, maySkipDraws(run));
     if (!isStuck && clients.readProbes?.areNeeded) await clients.readProbes.beforeUpdates(usFromMs(recoveryMs));
-    while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, POLL_US);
+    while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) {
+      probes.poll(clock.nowUs());
+      await sleep(clock, POLL_US);
+    }
     // Remember the result now: `isDone` can become false again, for example when the workload issues its first read.
     const hasRecovered = recovery.isDone;
     if (isStuck && !hasRecovered) return run.cutOff.end('standstill');

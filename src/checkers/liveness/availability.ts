@@ -16,6 +16,8 @@ import { faultsWithoutQuorum, type QuorumRule } from './quorum.js';
 export interface AvailabilityOptions {
   /** Time within which the cluster must serve clients again after all faults are healed, in milliseconds. */
   readonly recoveryMs: number;
+  /** How many operations can be outstanding at once. Default: 1. */
+  readonly concurrency?: number | undefined;
   /**
    * The cluster's quorum rule. Without it, the cluster must recover even if faults that were never healed leave no
    * quorum.
@@ -221,12 +223,13 @@ export class Availability implements ProgressRule {
   }
 
   /**
-   * Whether clients asked for the service in the first half of the time allowed. An earlier operation counts while it keeps
-   * its client from asking, so that a cluster on which all clients hang fails.
+   * Whether clients asked for the service in the first half of the time allowed. An earlier operation counts only if no
+   * client was free to ask.
    */
   private wasTested(service: ReadOrUpdate, recoveryAt: Micros): boolean {
     if ((this.askedUs.get(service) ?? Infinity) <= recoveryAt + this.recoveryUs / 2) return true;
-    const wereClientsFree = !this.wasBusy && this.servedAny(recoveryAt);
+    const hasIdleClient = this.hanging.size < (this.options.concurrency ?? 1);
+    const wereClientsFree = !this.wasBusy && (hasIdleClient || this.servedAny(recoveryAt));
     return !wereClientsFree && [...this.hanging].some((invoke) => readOrUpdateOf(invoke) === service);
   }
 

@@ -48,6 +48,7 @@ export interface LivenessOptions {
   readonly readsFirst?: boolean;
   readonly timeLimitMs: number;
   readonly recoveryMs: number;
+  readonly concurrency?: number;
   readonly startTimeoutMs?: number | undefined;
   readonly operationTimeoutMs: number;
   /** Whether the nodes themselves report who the leader is. */
@@ -122,7 +123,13 @@ export class LivenessChecks {
     const judgesReads = options.readsFirst && virtualTime && options.reportsLeader && !options.hasUsersWorkload;
     const readsFirst = judgesReads ? new BlockedReadsCheck(health, { nodes, electionUs }) : undefined;
     this.readsFirst = readsFirst;
-    this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses), readsFirst });
+    this.availability = new Availability(health, {
+      recoveryMs,
+      concurrency: options.concurrency,
+      cluster,
+      excuses: new Map(excuses),
+      readsFirst,
+    });
 
     const trustsStatus = !system.guessesRoles?.(systemOptions);
     const underLoadMs = Math.max(MIN_CATCH_UP_LIMIT_MS, catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs);

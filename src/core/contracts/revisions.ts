@@ -42,6 +42,7 @@ export const BEHAVIOURS = {
   awaitsCommits: { revision: 27, what: 'when a new leader at rest is asked for a transfer or a change of members' },
   dropsBlanks: { revision: 29, what: "how the adapter's status is read if it has empty fields or numbers in strings" },
   asksLeader: { revision: 30, what: 'whether the leader at rest gets a request that failed at a follower' },
+  repeatsChanges: { revision: 33, what: 'whether a membership change that was refused at rest is requested again' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;

@@ -50,6 +50,7 @@ export function createLivenessChecks(
     recoveryMs,
     operationTimeoutMs,
     nodes,
+    concurrency: options.concurrency,
     startTimeoutMs: options.startTimeoutMs,
     virtualTime: traits.virtualTime,
     hasGuests: areGuests(system, traits),

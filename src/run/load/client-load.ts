@@ -39,6 +39,8 @@ export type LoadRestriction = 'reads' | 'updates' | 'none';
 
 const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
 
+const ABANDONED: Answer = { type: 'info', error: 'no answer yet, and Assay needed the client for a new operation' };
+
 export interface ClientLoadContext {
   readonly clock: Clock;
   readonly recorder: Recorder;
@@ -348,6 +350,15 @@ export class ClientLoad {
       const { outstanding } = worker;
       if (outstanding && outstanding.invokedUs + usFromMs(lifetimeMsOf(outstanding.operation)) < overdueUs)
         this.complete(worker, outstanding, OVERDUE);
+    }
+  }
+
+  /** Frees the clients of older operations, which end with the outcome `info`. Watches that are meant to last stay. */
+  abandonInvokedBefore(timeUs: Micros): void {
+    for (const worker of this.workers) {
+      const { outstanding } = worker;
+      if (outstanding && outstanding.invokedUs < timeUs && lifetimeMsOf(outstanding.operation) === 0)
+        this.complete(worker, outstanding, ABANDONED);
     }
   }
 

@@ -9,6 +9,7 @@ import type { Micros } from '../../core/kernel/units.js';
 export class RecoveryWatch {
   private healedUs = Number.POSITIVE_INFINITY;
   private readonly requested = new Set<ReadOrUpdate>();
+  private readonly invokedLately = new Set<ReadOrUpdate>();
   private readonly served = new Set<ReadOrUpdate>();
 
   /** How many operations have succeeded since {@link begin}. */
@@ -17,18 +18,34 @@ export class RecoveryWatch {
   /** Only operations invoked from `timeUs` on count as recovery. */
   begin(timeUs: Micros): void {
     this.served.clear();
+    this.forgetInvocations();
     this.successes = 0;
     this.healedUs = timeUs;
   }
 
   onInvoke(operation: Operation): void {
-    this.requested.add(readOrUpdateOf(operation));
+    const service = readOrUpdateOf(operation);
+    this.requested.add(service);
+    this.invokedLately.add(service);
   }
 
   onSuccess(operation: Operation, invokedUs: Micros): void {
     if (invokedUs < this.healedUs) return;
     this.served.add(readOrUpdateOf(operation));
     this.successes++;
+  }
+
+  hasServed(service: ReadOrUpdate): boolean {
+    return this.served.has(service);
+  }
+
+  /** What has not been served, and not been invoked since {@link forgetInvocations}. */
+  unasked(): ReadOrUpdate[] {
+    return [...this.requested].filter((service) => !this.served.has(service) && !this.invokedLately.has(service));
+  }
+
+  forgetInvocations(): void {
+    this.invokedLately.clear();
   }
 
   get isDone(): boolean {

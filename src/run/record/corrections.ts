@@ -1,6 +1,7 @@
 import { VARY_PAUSES_AFTER_MS } from '../../backends/ask-leader.js';
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
+import { AVAILABILITY_CHECK, recoveryMsOf } from '../../checkers/liveness/availability.js';
 import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { REVISIONS, type RevisedBehaviour, runHas } from '../../core/contracts/revisions.js';
@@ -8,6 +9,7 @@ import { isHashOfGuests } from '../../core/kernel/program-hash.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { isAnyFileOfStep, isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import { FIRST_PROBE_SHARE } from '../load/recovery-probes.js';
 
 interface Correction {
   /** The first {@link REVISION} that has it. */
@@ -58,6 +60,7 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
   // These change only the last phase, which is no part of the events that a replay compares.
   awaitsCommits: () => false,
   asksLeader: () => false,
+  repeatsChanges: () => false,
   dropsBlanks: ({ options, facts }) => isUsersSystem(options) && isHashOfGuests(facts.programHash),
 };
 
@@ -362,6 +365,18 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 32,
     what: 'whether a script is tried again after an attempt in which the nodes kept resending their logs',
     affects: ({ options }) => options.nemeses.some(({ name }) => name === RAFT_STEPS),
+  },
+  {
+    revision: 33,
+    what: 'which operations a cluster gets that has not served for long after the last heal',
+    affects: ({ options, checks }) =>
+      checks.some(
+        ({ checker, verdict, reason }) =>
+          checker === AVAILABILITY_CHECK &&
+          (verdict === 'invalid' ||
+            reason === 'thin-evidence' ||
+            (recoveryMsOf(checks) ?? 0) >= FIRST_PROBE_SHARE * options.recoveryMs),
+      ),
   },
 ];
 

@@ -7,6 +7,7 @@ import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { MembershipChange } from '../../core/ports/membership.js';
+import type { ProbeResult } from '../../core/ports/probe.js';
 import type { Requests } from '../../core/ports/requests.js';
 import { closeClient } from '../load/client-load.js';
 import { describeChange, type ObservedCluster } from './observed-cluster.js';
@@ -28,6 +29,8 @@ export interface IdleProbeContext {
   readonly awaitsCommits: boolean;
   /** Whether the leader gets the requests that a follower has answered with an error. */
   readonly asksLeader: boolean;
+  /** How long a membership change is requested again while the leader refuses it. */
+  readonly changePatienceMs: number;
   /** The run's final reads. */
   readonly reads: readonly Operation[];
   /** Some operations of the run. */
@@ -198,12 +201,28 @@ class Examination {
     this.restore = letLeave();
     // Request every change even if one fails, so that the next try finds the node in the cluster.
     for (const change of [...away, ...back]) {
-      const reply = await this.askToChange(leader, change);
+      const reply = await this.untilChanged(leader, change);
       if (reply)
         observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
       if (change.change === 'remove') continue;
       await this.restore?.();
       this.restore = letLeave();
+    }
+  }
+
+  /**
+   * Requests the change until it is carried out, as an operator does. A leader may refuse one while the previous change is
+   * not committed, or while the learner catches up (Ongaro's thesis, §4.1 and §4.2.1).
+   */
+  private async untilChanged(leader: NodeId, change: MembershipChange): Promise<ProbeResult | undefined> {
+    const { observed, electionMs, changePatienceMs } = this.context;
+    const { clock } = observed.cluster;
+    const fromUs = clock.nowUs();
+    for (;;) {
+      const reply = await this.askToChange(leader, change);
+      const waitedUs = clock.nowUs() - fromUs;
+      if (!reply || reply.confirmed || this.judge.isFailing || waitedUs >= usFromMs(changePatienceMs)) return reply;
+      await observed.sleep(Math.max(usFromMs(electionMs) / POLLS.inElection, waitedUs / 2));
     }
   }
 

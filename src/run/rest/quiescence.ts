@@ -1,3 +1,4 @@
+import { MIN_CATCH_UP_LIMIT_MS } from '../../checkers/liveness/catch-up.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import type { Operation } from '../../core/history/events.js';
@@ -57,6 +58,9 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
       ...common,
       ...behaviours,
       electionMs,
+      changePatienceMs: runHas(options, 'repeatsChanges')
+        ? Math.max(MIN_CATCH_UP_LIMIT_MS, limits.catchUpMs ?? 0, limits.membershipChangeMs ?? 0)
+        : 0,
       reads,
       operations: clients.firstOperations,
     });

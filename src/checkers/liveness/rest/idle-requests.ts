@@ -112,8 +112,11 @@ export class IdleRequestChecker {
 
   private observeInTry(current: Try, event: QuiescenceEvent): void {
     if (event.kind === 'asked') this.observeAnswer(current, event);
-    else if (event.kind === 'request' && !this.isFailing) current.requests.push(`${event.node} to ${event.what}`);
-    else if (event.kind === 'transfer' && current.exam !== 'changes') current.transfer = event;
+    else if (event.kind === 'request' && !this.isFailing) {
+      const request = `${event.node} to ${event.what}`;
+      // A refused change is requested many times.
+      if (current.requests.at(-1) !== request) current.requests.push(request);
+    } else if (event.kind === 'transfer' && current.exam !== 'changes') current.transfer = event;
     else if (event.kind === 'change' && !event.reply.confirmed)
       current.found ??= { rule: 'failed-change', said: event.reply.detail };
     else if (event.kind === 'statuses' && current.transfer) {

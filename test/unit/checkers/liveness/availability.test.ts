@@ -98,6 +98,18 @@ it('a client that hangs until the final reads is not taken for a free one', asyn
   expect((await judge(...LOAD, invoke(950, 2, 'write'), RECOVERY, ...END)).verdict).toBe('invalid');
 });
 
+it.for([
+  [2, 'invalid'],
+  [3, 'unknown'],
+] as const)(
+  'with two writes that hang and no other operation, a run of %i clients is %s',
+  async ([concurrency, verdict]) => {
+    const events = [...LOAD, invoke(950, 1, 'write'), invoke(960, 2, 'write'), RECOVERY, phase(2100, 'final')];
+    const [result] = await checkEvents(events, [availability({ recoveryMs: 1000, concurrency })], 1000);
+    expect(result?.verdict).toBe(verdict);
+  },
+);
+
 it('a final read without an answer is reported even if no client has read since the heal', async () => {
   const lost = [phase(2000, 'final'), invoke(2010, 1, 'read', { key: 'k7' }), phase(2100, 'end')];
   const { anomalies } = await judge(...LOAD, RECOVERY, ...WROTE, ...lost);

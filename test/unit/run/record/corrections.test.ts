@@ -73,6 +73,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     27: ['awaitsCommits'],
     29: ['dropsBlanks'],
     30: ['asksLeader'],
+    33: ['repeatsChanges'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
