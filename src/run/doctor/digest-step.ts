@@ -8,6 +8,12 @@ import { failed, ok, type StepResult, skipped, warning } from './step.js';
 
 const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a string or a number';
 
+const CHECK_SERVER =
+  "The replicas may really differ, which is a bug of the server. Compare the nodes' data, and look for a state machine that uses the time, random numbers or the order of a map, or for a node that skips or repeats entries.";
+
+const CHECK_DIGEST =
+  'Read index and digest at one instant. Hash only replicated state, in a fixed order. If the digest depends on anything else, put that in `scope`.';
+
 /** Compares the nodes' digests before and after an update. Undefined if the adapter shows no sign of giving any. */
 export async function tryDigests(patient: ExaminedCluster): Promise<StepResult | undefined> {
   const { cluster, plan } = patient;
@@ -35,11 +41,9 @@ export async function tryDigests(patient: ExaminedCluster): Promise<StepResult |
 
   const { anomalies, facts, suspect } = judge.conclude();
   const [difference] = anomalies;
-  if (difference || suspect) {
-    const wayOut =
-      'Read index and digest at one instant. Hash only replicated state, in a fixed order. If the digest depends on anything else, put that in `scope`.';
-    return failed(difference?.title ?? 'a node reported different digests for the same index', wayOut);
-  }
+  if (difference)
+    return failed(difference.title, `${CHECK_SERVER} If the replicas are equal, check the digest. ${CHECK_DIGEST}`);
+  if (suspect) return failed('a node reported different digests for the same index', CHECK_DIGEST);
   const given = answers.flatMap(({ applied }) => digestsIn(applied));
   if (given.length === 0) {
     const own = await plan.system.stateDigest?.(cluster.requests, nodes[0] ?? '', undefined, cluster.address);

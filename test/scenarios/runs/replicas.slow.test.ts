@@ -115,7 +115,9 @@ describe('the digests of the replicas', () => {
   ] satisfies [string, Partial<System>][])('get the result %s from the doctor', async (result, more) => {
     const environment = { catalogue: raftWith(more), signal: new AbortController().signal, onProgress() {} };
     const steps = await examineAdapter({ system: 'raft', systemOptions: {}, nodes: 3 }, environment, () => {});
-    expect(steps.find(({ name }) => name === 'digests')?.result).toBe(result);
+    const step = steps.find(({ name }) => name === 'digests');
+    expect(step?.result).toBe(result);
+    expect(/may really differ, which is a bug of the server/.test(JSON.stringify(step))).toBe(result === 'failed');
   });
 });
 
