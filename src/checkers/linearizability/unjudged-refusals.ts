@@ -5,6 +5,10 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 /** Such a failure says nothing about the object. */
 const OF_CLUSTER = /conn|leader|quorum|unavailable|unreachable|timeout|timed out|^status [35]/i;
 
+/** What Assay's clients say of an operation that got no answer, or none that they understood. */
+const OF_ASSAY =
+  /no answer within|did not execute it: |, from status \d+: |, after the answer "|the answer exceeds|socket hang up|^not sent: |^the (client|cluster) |^there is no node |has no address/;
+
 const MOST = { kept: 100, named: 3 } as const;
 
 /** Collects the failures that look like answers of the object, but that a user's model does not list as `refusals`. */
@@ -17,7 +21,7 @@ export class UnjudgedRefusals {
   observe({ invoke: { f }, completion }: PairedOperation): void {
     this.kinds.add(f);
     const error = completion?.kind === 'fail' && completion.error;
-    if (!error || this.listed.includes(error) || OF_CLUSTER.test(error)) return;
+    if (!error || this.listed.includes(error) || OF_CLUSTER.test(error) || OF_ASSAY.test(error)) return;
     if (this.errors.size >= MOST.kept && !this.errors.has(error)) return;
     const seen = getOrAdd(this.errors, error, () => ({ kinds: new Set<string>(), times: 0 }));
     seen.kinds.add(f);

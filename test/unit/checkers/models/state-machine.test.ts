@@ -57,6 +57,17 @@ describe("a user's state machine", () => {
     expect((await after(without, 'connection refused')).caveat).toBeUndefined();
   });
 
+  it.each([
+    'no answer within the time limit',
+    'no answer within 1s',
+    'n2 did not execute it: "BUSY"',
+    'Unexpected end of JSON input, from status 200: no body',
+    'Unexpected token, after the answer "?"',
+    'the client program is not running',
+  ])('does not take Assay\'s own "%s" for a refusal', async (error) => {
+    expect((await judge(STACK, [...answer(0, 'read', []), ...ended(fail, 2, error)])).caveat).toBeUndefined();
+  });
+
   it('takes null for no result, but no other', async () => {
     expect(await verdictOf(answer(0, 'pop', null))).toBe('valid');
     expect(await verdictOf(answer(0, 'pop', 'ghost'))).toBe('invalid');
