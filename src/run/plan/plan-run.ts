@@ -1,6 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Backend } from '../../backends/cluster.js';
-import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
 import { withImpliedOptions, withOptionChanges } from '../../core/contracts/program-options.js';
@@ -27,20 +25,19 @@ import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.j
 import { fileOf, isBuiltInFile, systemForRuns, systemWithOptions } from '../catalogue/plugin-files.js';
 import { partsOf } from '../combined/combined-workload.js';
 import { requireFitForCommands } from '../commands/refusals.js';
-import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
 import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
 import { commonOffers } from './offers.js';
+import { planFaults } from './plan-faults.js';
 import {
   isAuditNemesis,
   leavesBareQuorum,
   type PlannedNemesis,
-  planNemesis,
   type SkippedFault,
   skippedFaultsOf,
 } from './plan-nemesis.js';
 import { planProcessors } from './plan-processors.js';
-import { pausesThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
+import { pausesThreads, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
 import { validateRunOptions } from './validate-run-options.js';
 
@@ -81,20 +78,9 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   requireSize(system, options.nodes);
   validateRunOptions(system, systemOptions, options, traits);
 
-  const abilities = await backend.abilities(system);
-  requireRunnable(system, backend, abilities);
+  requireRunnable(system, backend, await backend.abilities(system));
   const names = system.firstNode?.(systemOptions) === 0 ? ({ firstNode: 0 } as const) : {};
-  const place = { traits, system, systemOptions, run: options };
-  const planWith = (able: Abilities) =>
-    options.nemeses.map((spec) => planNemesis(findPlugin('nemesis', spec.name, catalogue.nemeses), spec, place, able));
-  const assumed = planWith(abilities);
-  const wanted = assumed.flatMap(({ kinds }) => kinds);
-  const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
-  const tried = await backend.abilities(system, kinds, systemOptions);
-  const companions = Object.keys(companionsOf(system, systemOptions));
-  requirePlayable({ ...options, ...names }, tried, traits.virtualTime, companions, areGuests(system, traits));
-  for (const fault of scheduledFaults(options)) requireStage(system, stageOf(fault), 'the schedule');
-  const planned = isDeepStrictEqual(tried, abilities) ? assumed : planWith(tried);
+  const { planned, abilities } = await planFaults({ ...options, ...names }, { system, systemOptions }, catalogue);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   requireFitForCommands(options, runsTestCommands({ system, workload }), nemeses);
   const unavailable = await backend.unavailable();
@@ -133,7 +119,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
       ...(runsTestCommands({ system, workload }) && { assertions: true }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
       ...(nemeses.some(isAuditNemesis) && { audits: true }),
-      ...planProcessors(options, nemeses, tried),
+      ...planProcessors(options, nemeses, abilities),
       ...(pausesThreads(options, nemeses) && { holdsThreads: true }),
       ...(usersPlugins.length > 0 && { usersPlugins }),
     },
