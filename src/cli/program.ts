@@ -7,7 +7,7 @@ import { watchBuilds } from '../core/modules/builds.js';
 import { assayBuild } from '../run/record/assay-build.js';
 import { COMMANDS } from './command-list.js';
 import { EXIT, exitCodesHelp } from './exit-codes.js';
-import { noteRepeatedFlags } from './flags/repeated-flags.js';
+import { handleRepeatedFlags } from './flags/repeated-flags.js';
 import { followVerboseFlag } from './flags/verbose-flag.js';
 import { layOutHelp } from './help-layout.js';
 import { nodeVersionError } from './required-node.js';
@@ -58,7 +58,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
     if (shortcoming && words[0] !== 'doctor') throw shortcoming;
     program = await buildProgram(words, session);
     const parsed = await withSystemFlags(program, words, session);
-    noteRepeatedFlags(program, session);
+    handleRepeatedFlags(program, session);
     followVerboseFlag(program, session);
     await program.parseAsync(parsed, { from: 'user' });
   } catch (error) {
