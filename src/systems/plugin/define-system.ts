@@ -52,18 +52,24 @@ export function defineSystem<Schema extends OptionsSchema, Prepared = unknown>(
  */
 const GIVEN = new WeakMap<object, System['traceCheckers'] | undefined>();
 
+/** The specification behind each `ownSteps` generated here, which an adapter inherits when it spreads that system. */
+const INHERITED = new WeakMap<object, SystemDefinition['specification']>();
+
 /** Expands the field `specification` into the fields that Assay reads: `traceCheckers`, `ownSteps` and `leastNodes`. */
 function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): System<Schema> {
-  const { specification, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
+  const { specification: own, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
   if (Object((flat as DeclaredSystem<Schema>).observation).specification !== undefined) {
     const problem = `the system ${flat.name} has \`specification\` in \`observation\``;
     throw new AssayError('plugin', problem, 'Move `specification` to the top level of the adapter, beside `name`.');
   }
   const given = GIVEN.has(flat.traceCheckers) ? GIVEN.get(flat.traceCheckers) : flat.traceCheckers;
-  if (specification === undefined && 'specification' in flat && flat.hasSpecification) {
+  if (own === undefined && 'specification' in flat && flat.hasSpecification) {
     const { hasSpecification: _, ownSteps: _steps, ...without } = system;
     return { ...without, traceCheckers: given ?? (() => []) } as System<Schema>;
   }
+  // An adapter that spreads a system and sets `traceCheckers` has overwritten the checkers of that system's specification.
+  const isOverwritten = own === undefined && !GIVEN.has(flat.traceCheckers);
+  const specification = isOverwritten && flat.ownSteps ? (INHERITED.get(flat.ownSteps) as typeof own) : own;
   if (specification === undefined)
     return flat.traceCheckers === undefined ? { ...system, traceCheckers: () => [] } : flat;
   const named = (options: z.output<Schema>) =>
@@ -84,8 +90,14 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
       });
       return isWritten ? untilFirstTraitor(writtenStepsChecker(watched, specificationName(chosen))) : watched;
     });
-    return [...judges, ...(given?.call(flat, context) ?? [])];
+    const added = given?.call(flat, context) ?? [];
+    if (!isOverwritten) return [...judges, ...added];
+    // An empty list asks for no checks. Any other may already have the spread system's checkers.
+    const missing = judges.filter(({ name }) => added.every((each) => each.name !== name));
+    return added.length === 0 ? [] : [...missing, ...added];
   };
+  const ownSteps = (options: z.output<Schema>) => ownStepsOf(named(options));
+  INHERITED.set(ownSteps, specification as SystemDefinition['specification']);
   GIVEN.set(traceCheckers, given as System['traceCheckers'] | undefined);
   const leastNodes = Math.max(flat.leastNodes ?? 1, Object(specification).leastNodes ?? 1);
   return {
@@ -93,6 +105,6 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
     ...(leastNodes > 1 && { leastNodes }),
     hasSpecification: true,
     traceCheckers,
-    ownSteps: (options) => ownStepsOf(named(options)),
+    ownSteps,
   };
 }

@@ -385,8 +385,13 @@ describe('the field specification', () => {
     expect(defineSystem({ ...smallRaft, specification: large }).leastNodes).toBe(4);
   });
 
-  it('lets an older adapter replace the checkers of a built-in system', () => {
-    expect(namesOf(defineSystem({ ...raft, traceCheckers: mine }))).toEqual(['mine']);
+  it('of a built-in system is still checked if an adapter adds its own checkers', () => {
+    expect(namesOf(defineSystem({ ...raft, traceCheckers: mine }))).toEqual([...namesOf(raft), 'mine']);
+    const wrapping: typeof raft.traceCheckers = (context) => [...raft.traceCheckers(context), ...mine()];
+    expect(namesOf(defineSystem({ ...raft, traceCheckers: wrapping }))).toEqual([...namesOf(raft), 'mine']);
+    expect(namesOf(defineSystem({ ...raft, specification: undefined as never, traceCheckers: mine }))).toEqual([
+      'mine',
+    ]);
   });
 
   it.each([
