@@ -8,6 +8,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { isAuditNemesis } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
+import { sparedFaults } from '../../run/plan/unsupported-faults.js';
 import { allowsAnyOptions, chosenEntryFor, withChosenOnly } from './chosen-nemeses.js';
 import { roundClientsToNodes } from './even-clients.js';
 import { fitNemesesToNodes, withFallbackFault, withoutUnreachableCues } from './fit-nemeses.js';
@@ -76,8 +77,9 @@ export class RunFeasibility {
   /** Whether a correct system with the user's options always survives faults of this kind. */
   tolerates(kind: FaultKind): boolean {
     const options = this.target.chosenOptions();
-    const intolerable = this.intolerable(options);
-    return intolerable !== 'any' && !intolerable.includes(kind) && !this.target.system.mayFailUnder?.(options)[kind];
+    const { system } = this.target;
+    if (this.intolerable(options) === 'any') return false;
+    return !sparedFaults(system, options).has(kind) && !system.mayFailUnder?.(options)[kind];
   }
 
   /** Which traitors the runs can have. */
@@ -153,10 +155,10 @@ export class RunFeasibility {
       const mostFaulty = this.target.mostFaulty(aimed);
       const run = { ...aimed, ...(mostFaulty !== undefined && { mostFaulty }) };
       const { systemOptions, nemeses, traits } = await planRun({ ...run, ...fixed }, catalogue);
-      const intolerable = this.intolerable(systemOptions);
-      if (intolerable === 'any') return undefined;
+      if (this.intolerable(systemOptions) === 'any') return undefined;
       const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};
-      const spared = new Set<string>([...intolerable, ...without]);
+      const unsurvived = sparedFaults(system, systemOptions);
+      const spared = new Set<string>([...unsurvived.keys(), ...without]);
       const avoids = (kind: FaultKind) => spared.has(kind) || kind in weaknesses;
       // A node may stop after one failed write, and is then restarted.
       if (avoids('disk-full') || avoids('kill')) spared.add('disk-error');
@@ -166,6 +168,8 @@ export class RunFeasibility {
         (each) =>
           !without.includes(each.spec.name) &&
           !(each.options.signal === 'term' && without.includes(GRACEFUL_STOP_NAME)) &&
+          // Its options may ask for a spared kind, which it would inject without `ifPossible`.
+          !each.leftOut.some(({ kind, isSpared }) => isSpared && unsurvived.has(kind)) &&
           !each.kinds.some((kind) => (isAuditNemesis(each) ? avoids(kind) : spared.has(kind))),
       );
       const clients = roundClientsToNodes(system, traits, run.concurrency, run.nodes);

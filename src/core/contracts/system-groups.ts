@@ -82,7 +82,7 @@ export interface PromisedGuarantees<Options> {
 /** How Assay treats a kind of fault under which correct nodes may fail. */
 export interface Weakness {
   /**
-   * `left-out`: the fault is injected only if the user names its nemesis; otherwise the result says that it was not tested.
+   * `left-out`: the fault is injected only if the user asks for just that kind; otherwise the result says that it was not tested.
    * `safety-only`: a run with the fault must be safe, but gets only a warning if the cluster does not recover in time.
    */
   readonly treatment: 'left-out' | 'safety-only';
@@ -119,7 +119,7 @@ export interface Limits<Options> extends Ignores<Options> {
   /**
    * Kinds of faults under which even a correct cluster with these options breaks its promises. For example, leases need
    * clocks that run at about the same rate. Return `any` if the cluster breaks its promises even without faults.
-   * Campaigns avoid these combinations. Default: none.
+   * Campaigns and the default nemeses avoid these combinations. Default: none.
    */
   intolerable?(options: Options): readonly FaultKind[] | 'any';
   /**

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Nemesis, NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
@@ -106,7 +107,8 @@ export interface SkippedFault extends UnsupportedFault {
 }
 
 /**
- * Plans a nemesis with those of its faults that the backend can inject.
+ * Plans a nemesis with those of its faults that the backend can inject. Faults that the system need not survive are left
+ * out, unless the user has asked for just these.
  *
  * @throws AssayError `unsupported` if the user named the nemesis and the backend can inject none of its faults
  */
@@ -120,9 +122,12 @@ export function planNemesis(
   const schema = schemaOf(nemesis);
   const options = parseOptions(`nemesis ${name}`, schema, given);
   requireKnownKinds(nemesis, nemesis.needs(options));
+  const survivable = defaultAbilities(abilities, place.system, place.systemOptions);
   const wanted = ifPossible
-    ? abilitiesForSize(defaultAbilities(abilities, place.system, place.systemOptions), place.run.nodes)
-    : abilities;
+    ? abilitiesForSize(survivable, place.run.nodes)
+    : choosesAmong(nemesis, options, survivable)
+      ? survivable
+      : abilities;
   const { kinds, leftOut: missing } = supportOf(nemesis, options, wanted);
   const leftOut = missing.map(
     (each): UnsupportedFault => (wanted[each.kind] === abilities[each.kind] ? each : { ...each, isSpared: true }),
@@ -170,6 +175,13 @@ export function planNemesis(
     leftOut,
     spec: { name, options: asCommandLineOptions(schema, given) },
   };
+}
+
+/** Whether the options leave the kinds of fault to the nemesis, and it has some among these. */
+function choosesAmong(nemesis: Nemesis, options: PlannedNemesis['options'], abilities: Abilities): boolean {
+  const usual = nemesis.raftScript ? undefined : schemaOf(nemesis).safeParse({}).data;
+  if (!usual || !isDeepStrictEqual(nemesis.needs(options), nemesis.needs(usual))) return false;
+  return supportOf(nemesis, options, abilities).kinds.length > 0;
 }
 
 /** @throws AssayError `bad-option` for options of a scenario's step that are wrong in every cluster */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
-import { FAULT_KINDS, kindsWith } from '../../core/ports/fault-kinds.js';
+import { FAULT_KINDS, hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { canSteer, NO_STEERING_REASON } from '../../core/ports/steering.js';
 
@@ -50,6 +50,28 @@ export function unsupportedFaults(
 }
 
 /**
+ * The faults under which a correct system with these options may fail, each with the reason. Nodes that need not
+ * survive `kill` are also spared every other fault that can end their process.
+ */
+export function sparedFaults(system: System, systemOptions: Record<string, unknown>): Map<FaultKind, string> {
+  const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};
+  const intolerable = system.intolerable?.(systemOptions) ?? [];
+  const ownReason = (kind: FaultKind): string | undefined => {
+    if (weaknesses[kind]?.treatment === 'left-out') return weaknesses[kind].reason;
+    const isIntolerable = intolerable !== 'any' && intolerable.includes(kind);
+    return isIntolerable ? `${system.name} does not tolerate it with these options` : undefined;
+  };
+  const likeKill = ownReason('kill') && `it can restart a node, and ${system.name} need not survive \`kill\``;
+  const spared = new Map<FaultKind, string>();
+  for (const kind of FAULT_KINDS) {
+    const reason =
+      ownReason(kind) ?? (hasTrait(kind, 'may-crash') || hasTrait(kind, 'restarts') ? likeKill : undefined);
+    if (reason !== undefined) spared.set(kind, reason);
+  }
+  return spared;
+}
+
+/**
  * Restricts `abilities` to the faults that are injected unless the user names others. It removes those under which
  * correct nodes may fail.
  */
@@ -58,9 +80,9 @@ export function defaultAbilities(
   system: System,
   systemOptions: Record<string, unknown>,
 ): Abilities {
-  const spared = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
-    .filter(([kind, { treatment }]) => treatment === 'left-out' && abilities[kind as FaultKind].able)
-    .map(([kind, { reason }]) => [kind, { able: false, reason }]);
+  const spared = [...sparedFaults(system, systemOptions)]
+    .filter(([kind]) => abilities[kind].able)
+    .map(([kind, reason]) => [kind, { able: false, reason }]);
   return { ...abilities, ...Object.fromEntries(spared) };
 }
 

@@ -378,6 +378,15 @@ const CORRECTIONS: readonly Correction[] = [
             (recoveryMsOf(checks) ?? 0) >= FIRST_PROBE_SHARE * options.recoveryMs),
       ),
   },
+  {
+    revision: 34,
+    what: 'whether a nemesis with several kinds of fault injects those that the system need not survive',
+    affects: ({ options }) =>
+      options.nemeses.length > 0 &&
+      (isUsersSystem(options) ||
+        options.systemOptions.reads === 'lease' ||
+        ['liferaft', 'pysyncobj'].includes(options.system)),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -9,6 +9,7 @@ import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { describeFaultyLimit } from '../../../run/plan/most-faulty.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
+import { sparedFaults } from '../../../run/plan/unsupported-faults.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { type GuestMeasurement, type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
 import { FAULT_MOVES, type FaultMove, GUEST_MOVES } from './moves.js';
@@ -77,17 +78,14 @@ export async function baseRunsOf(
 function startOf(system: System, { heal: _, ...options }: RunOptions, guests: GuestMeasurement | undefined): BaseRun {
   const parsed = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const horizonMs = horizonOf(system, parsed, options, guests?.timing);
-  const weaknesses = system.mayFailUnder?.(parsed) ?? {};
-  const intolerable = system.intolerable?.(parsed) ?? [];
+  const spared = sparedFaults(system, parsed);
   const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
   const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
   // A run with a schedule has neither by default.
   const read = guests && { assertions: true, linuxTcp: true };
   return {
     run: { ...options, ...load, ...read, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
-    moves: (guests ? GUEST_MOVES : FAULT_MOVES)
-      .filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind))
-      .filter(({ kind }) => !guests || weaknesses[kind]?.treatment !== 'left-out'),
+    moves: (guests ? GUEST_MOVES : FAULT_MOVES).filter(({ kind }) => !spared.has(kind)),
     horizonMs,
   };
 }
