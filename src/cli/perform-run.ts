@@ -1,9 +1,12 @@
 import { count } from '../core/kernel/count.js';
+import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
+import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
+import { longerRun } from '../run/plan/longer-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
@@ -24,13 +27,37 @@ export async function performRun(
   return record;
 }
 
+/** Like {@link performRun}, but a run that only lacks evidence is followed by a longer one. The last gives the verdict. */
+export async function performUntilConclusive(
+  options: RunOptions,
+  catalogue: Catalogue,
+  store: ResultsStore,
+  session: Session,
+): Promise<void> {
+  const record = await runWithProgress(options, { catalogue, store }, session);
+  const longer = longerRun(options, record);
+  if (longer) {
+    const time = formatDuration(usFromMs(longer.timeLimitMs));
+    session.note(`Run ${record.id} found no violation, but tested too little. ${unknownReasonOf(record)?.summary}`);
+    session.note(`Running again with a time limit of ${time}.`);
+    return performUntilConclusive(longer, catalogue, store, session);
+  }
+  printVerdict(record, { catalogue, store }, session);
+  session.printJson(record);
+}
+
 /** Like {@link performRun}, but leaves the JSON document to the caller. */
 export async function runAndPrint(options: RunOptions, environment: Stored, session: Session): Promise<RunRecord> {
   const record = await runWithProgress(options, environment, session);
-  session.exitCode = exitCodeOfRun(record);
-  printRun(record, environment.store.open(record.id), session);
-  if (!record.error) suggestSimulator(environment.catalogue.systems.get(options.system), [options.backend], session);
+  printVerdict(record, environment, session);
   return record;
+}
+
+function printVerdict(record: RunRecord, { catalogue, store }: Stored, session: Session): void {
+  const { system, backend } = record.options;
+  session.exitCode = exitCodeOfRun(record);
+  printRun(record, store.open(record.id), session);
+  if (!record.error) suggestSimulator(catalogue.systems.get(system), [backend], session);
 }
 
 /** Announces a run, and executes it with live progress. @param plays what the announcement names. Default: the faults */

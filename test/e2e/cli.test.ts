@@ -59,6 +59,26 @@ describe('assay run', () => {
     expect(exitCode).toBe(2);
   });
 
+  it('runs again for longer if only evidence is missing, unless --once forbids it', async () => {
+    // The first fault comes after more than a second.
+    const short = 'run raft --nodes 3 --rate 20 --time-limit 1s --json --nemesis kill:target=leader,interval=5s'.split(
+      ' ',
+    );
+    const once = await quickAssay(temporaryFolder(), [...short, '--once']);
+    expect([once.exitCode, JSON.parse(once.stdout).options.timeLimitMs]).toEqual([2, 1000]);
+
+    const { exitCode, stdout, stderr } = await quickAssay(temporaryFolder(), short);
+    expect(stderr).toMatch(/kill never injected a fault\.\nRunning again with a time limit of 20/);
+    expect([exitCode, JSON.parse(stdout).verdict]).toEqual([0, 'valid']);
+  });
+
+  it('does not run again if the clients cannot keep up with the rate', async () => {
+    const swamped = 'run raft --nodes 3 --nemesis none --rate 20000 --concurrency 1 --time-limit 5s'.split(' ');
+    const { exitCode, stdout, stderr } = await quickAssay(temporaryFolder(), swamped);
+    expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining('could not keep up')]);
+    expect(stderr).not.toContain('Running again');
+  });
+
   it('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
     const folder = temporaryFolder();
     const running = assay(folder, ['run', 'raft', '--time-limit', '100h', '--seed', '1']);

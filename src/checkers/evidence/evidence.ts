@@ -15,6 +15,9 @@ import { type ServiceNeeds, SuccessUnderFaults } from './under-faults.js';
 
 export const EVIDENCE_CHECK = 'evidence';
 
+/** A key of its facts: what is wrong with the test, if a longer run would lack evidence too. */
+export const NEEDS_MORE_THAN_TIME_FACT = 'longerRunWouldLack';
+
 /**
  * The nemesis name for a restart by the harness itself. If a node does not come back while other faults are in force,
  * the harness kills it and starts it again without them.
@@ -285,18 +288,35 @@ class EvidenceChecker implements Checker {
     return this.confirmedFaults() > 0 ? [...new Set(names)] : [];
   }
 
-  private unknownReasons(): string[] {
-    const { expectLeaderChange, ratePerSecond = 0, load, waitedUs } = this.options;
-    const declined = this.declined();
-    const nemeses = this.options.nemeses.filter(({ name }) => !declined.includes(name));
+  /** How many operations the clients were meant to invoke, and how many must succeed. */
+  private demand(): { wanted: number; minOk: number; wereBusy: boolean } {
+    const { ratePerSecond = 0, waitedUs, dropped } = this.options;
     const wanted = (ratePerSecond * (this.load.toUs - this.load.fromUs - (waitedUs?.() ?? 0))) / 1e6;
     const minOk = Math.max(this.options.minOk ?? 10, Math.floor(LEAST_SHARE * wanted));
+    // Ten clients of a chain with one block a second can never reach a share of the usual rate.
+    const wereBusy = this.counts.ok >= LEAST_DURING_FAULTS && (dropped?.() ?? 0) > wanted / 2;
+    return { wanted, minOk, wereBusy };
+  }
+
+  /** What is missing, and not by chance. */
+  private lastingLack(): string | undefined {
+    const { ok, fail, info, leaders } = this.counts;
+    const { minOk, wereBusy } = this.demand();
+    if (this.options.load) return undefined;
+    if (ok === 0 && fail + info > 0) return 'a successful operation';
+    if (ok < minOk && wereBusy) return 'clients that keep up with the rate';
+    return this.options.expectLeaderChange && !leaders.known ? `a reported ${this.words.leader}` : undefined;
+  }
+
+  private unknownReasons(): string[] {
+    const { expectLeaderChange, ratePerSecond = 0, load } = this.options;
+    const declined = this.declined();
+    const nemeses = this.options.nemeses.filter(({ name }) => !declined.includes(name));
+    const { wanted, minOk, wereBusy } = this.demand();
     const { ok, okDuringFaults, okAfterOutages, leaders } = this.counts;
     const { words } = this;
     const reasons = load?.unknownReasons(nemeses.length > 0) ?? [];
     if (!load && ok < minOk) {
-      // Ten clients of a chain with one block a second can never reach a share of the usual rate.
-      const wereBusy = ok >= LEAST_DURING_FAULTS && (this.options.dropped?.() ?? 0) > wanted / 2;
       const why = `: the clients could not keep up with ${grouped(ratePerSecond)} operations a second. If the system is that slow, pass --rate ${Math.ceil((ratePerSecond * ok) / wanted)} or raise --concurrency`;
       reasons.push(
         `${count(ok, 'operation')} succeeded in the whole run, but at least ${grouped(minOk)} are needed${wereBusy ? why : ''}`,
@@ -402,6 +422,8 @@ class EvidenceChecker implements Checker {
       ...this.stops.facts,
     };
     if (this.treasons.hits !== undefined) facts.treasonsThatBit = this.treasons.hits;
+    const lack = this.lastingLack();
+    if (lack !== undefined) facts[NEEDS_MORE_THAN_TIME_FACT] = lack;
     const notBack = this.notBack();
     if (notBack.length > 0) facts.nodesNotBack = notBack.length;
     for (const [kind, { injected, confirmed }] of faults) facts[kind] = `${confirmed} of ${injected} confirmed`;

@@ -31,7 +31,7 @@ import { newSystemOptions } from '../flags/system-flags.js';
 import { badValueError, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { verboseFlag } from '../flags/verbose-flag.js';
 import { loadPlugins } from '../load-plugins.js';
-import { performRun } from '../perform-run.js';
+import { performRun, performUntilConclusive } from '../perform-run.js';
 import type { Session } from '../session.js';
 
 interface RunFlags extends LoadFlags {
@@ -42,6 +42,7 @@ interface RunFlags extends LoadFlags {
   readonly nemesis: string;
   readonly scenario?: string;
   readonly timeLimit: number;
+  readonly once?: boolean;
   readonly recovery: number;
   readonly giveUp?: string;
   readonly heal?: RunOptions['heal'];
@@ -98,6 +99,7 @@ export function addRunCommand(program: Command, session: Session): void {
       'play one scenario or one case of the conformance suite instead of --nemesis; conformance plays all cases',
     )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
+    .option('--once', 'do not run again with a longer time limit if the run has too little evidence')
     .addOption(recoveryFlag())
     .option('--give-up <waits>', 'end the run as unknown after a wait, such as service=20s; a hunt sets this')
     .addOption(
@@ -147,7 +149,8 @@ export function addRunCommand(program: Command, session: Session): void {
       const catalogue = await loadPlugins(session);
       const given = runOptions(systemName, flags, command, catalogue);
       const store = new ResultsStore(flags.results);
-      if (flags.scenario === undefined) await performRun(given, catalogue, store, session);
+      const perform = flags.once ? performRun : performUntilConclusive;
+      if (flags.scenario === undefined) await perform(given, catalogue, store, session);
       else await performScenario(flags.scenario, given, command, { catalogue, store }, session);
     });
 }
