@@ -7,27 +7,39 @@ export interface EncodedRequest {
   /** Keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
   readonly payload: Buffer | undefined;
+  /** The rest of the body. Each part is sent after the request's `bodyGapMs`. */
+  readonly laterParts: readonly Buffer[];
 }
 
 /** @throws Error if HTTP cannot carry the request */
 export function encodeRequest(request: Request): EncodedRequest {
   if (!/^[\w-]+$/.test(request.method)) throw new Error(`${JSON.stringify(request.method)} is not an HTTP method`);
   const method = request.method.toUpperCase();
-  const [type, payload] = encodeBody(request) ?? [];
+  const [type, payload, ...laterParts] = encodeBody(request) ?? [];
   const headers: Record<string, string> = type === undefined ? {} : { 'content-type': type };
   for (const [name, value] of Object.entries(request.headers ?? {})) {
     validateHeaderName(name);
     validateHeaderValue(name, value);
     headers[name.toLowerCase()] = value;
   }
-  if (method !== 'GET' || payload !== undefined) headers['content-length'] = String(payload?.length ?? 0);
-  return { method, headers, payload };
+  const bytes = laterParts.reduce((sum, { length }) => sum + length, payload?.length ?? 0);
+  if (method !== 'GET' || payload !== undefined) headers['content-length'] = String(bytes);
+  // Otherwise Go's server reads the whole body before it answers.
+  if (laterParts.length > 0) headers.connection = 'close';
+  return { method, headers, payload, laterParts };
 }
 
-function encodeBody({ body, rawBody, moreBodies = [] }: Request): [type: string, payload: Buffer] | undefined {
+function encodeBody({
+  body,
+  rawBody,
+  moreBodies = [],
+  bodyGapMs,
+}: Request): [type: string, ...parts: Buffer[]] | undefined {
   if (body !== undefined) {
     if (rawBody !== undefined) throw new Error('a request has either `body` or `rawBody`, not both');
-    return ['application/json', Buffer.from([body, ...moreBodies].map((each) => JSON.stringify(each)).join('\n'))];
+    const lines = [body, ...moreBodies].map((each) => JSON.stringify(each));
+    const parts = bodyGapMs ? lines.map((line) => `${line}\n`) : [lines.join('\n')];
+    return ['application/json', ...parts.map((part) => Buffer.from(part))];
   }
   if (rawBody === undefined) return undefined;
   if (typeof rawBody === 'string') return ['text/plain; charset=utf-8', Buffer.from(rawBody)];

@@ -73,16 +73,19 @@ export class HttpRequests implements Requests {
   private exchange(place: string, host: string, port: number, request: Request): Promise<Reply> {
     const { path, timeoutMs, collectMs } = request;
     return new Promise((resolve) => {
-      const { method, headers: own, payload } = encodeRequest(request);
+      const { method, headers: own, payload, laterParts } = encodeRequest(request);
       const headers = { accept: 'application/json', ...own };
       let isConnected = false;
       let isSettled = false;
+      let gap: NodeJS.Timeout | undefined;
       const outgoing = httpRequest({ host, port, method, path, headers, agent: this.agent });
       const settle = (reply: Reply) => {
         if (isSettled) return;
         isSettled = true;
         clearTimeout(deadline);
         clearTimeout(connectDeadline);
+        clearTimeout(gap);
+        if (!outgoing.writableEnded) outgoing.destroy();
         resolve(reply);
       };
       const giveUp = (error: string) => {
@@ -125,7 +128,12 @@ export class HttpRequests implements Requests {
             });
         });
       });
-      outgoing.end(payload);
+      const send = (part: Buffer | undefined, [next, ...rest]: readonly Buffer[]): void => {
+        if (next === undefined) return void outgoing.end(part);
+        outgoing.write(part);
+        gap = setTimeout(() => send(next, rest), request.bodyGapMs);
+      };
+      send(payload, laterParts);
     });
   }
 }

@@ -3,6 +3,7 @@ import type { MarkReason } from '../core/contracts/marks.js';
 import { STREAMS } from '../core/contracts/program.js';
 import { TEST_COMMANDS_NAME } from '../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../core/history/assertions.js';
+import { isFatal } from '../core/history/complaints.js';
 import {
   describeCrash,
   isBadAccess,
@@ -37,6 +38,9 @@ import { dedupeMarked } from './dedupe-marked.js';
 import { formerSignaturesOf } from './former-crash-signatures.js';
 
 export const CRASHES_CHECK = 'crashes';
+
+/** The message of a removed member's exit without any error. */
+export const LEFT_CLEANLY = 'a removed member exited without an error';
 
 /**
  * Maximum number of crashes to list one by one. A server that cannot start may crash very often. After these, up to as
@@ -149,8 +153,9 @@ class CrashChecker implements Checker {
       if (!reason) return [];
       const { crash } = each;
       const title = reason === 'unclassified' && crash.hasSurvived ? titleOfLine(crash) : titleOf(crash);
+      const message = reason === 'no-member' && isCleanExit(crash) ? LEFT_CLEANLY : messageOf(crash);
       const spoilt = this.hadSpoiltBytes(crash) && { hadSpoiltBytes: true };
-      return [{ ...this.anomalyOf(crash, true), title, reason, message: messageOf(crash), ...spoilt }];
+      return [{ ...this.anomalyOf(crash, true), title, reason, message, ...spoilt }];
     });
     const having = (...reasons: string[]) => marked.filter(({ reason }) => reasons.includes(reason));
     const stops = (reason: string, what: string) => {
@@ -287,6 +292,11 @@ function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
     reason,
     log: [text],
   };
+}
+
+/** The last line of an orderly shutdown, such as "stopped remote peer", does not say why the process has ended. */
+function isCleanExit({ exitCode, reason, exception, log }: CrashEvent): boolean {
+  return exitCode === 0 && reason === undefined && !exception && !log.some(isFatal);
 }
 
 function messageOf(crash: CrashEvent): string {

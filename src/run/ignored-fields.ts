@@ -13,6 +13,7 @@ const REQUEST_FIELDS = Object.keys({
   body: 0,
   rawBody: 0,
   moreBodies: 0,
+  bodyGapMs: 0,
 } satisfies Record<keyof Request, 0>);
 
 /**

@@ -3,14 +3,14 @@ import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { InvokeEvent, Phase, RunEvent } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { firstIndexWhere } from '../../core/kernel/binary-search.js';
-import { count } from '../../core/kernel/count.js';
+import { count, grouped } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
 import { type DescribedOperation, StepChecker } from './story.js';
 
 const publishSchema = z.record(z.string(), z.number().nullable());
 const publishedSchema = z.object({ revision: z.number(), changed: z.array(z.string()) });
-const fromSchema = z.object({ from: z.number() });
+const fromSchema = z.object({ from: z.number(), progress: z.boolean().optional() });
 const compactSchema = z.object({ revision: z.number() });
 const watchedSchema = z.object({
   events: z.array(
@@ -74,6 +74,8 @@ class WatchedEventsChecker extends StepChecker {
   /** For each revision, the first request to compact the history up to that revision. */
   private readonly compactions = new Map<number, InvokeEvent>();
   private readonly counts = { written: 0, watches: 0, events: 0, compactions: 0, compacted: 0 };
+  /** The watches that asked for a progress notification and succeeded, and those of them that got one. */
+  private readonly progress = { progressRequests: 0, progressAnswers: 0 };
   private phase: Phase | undefined;
 
   override observe(event: RunEvent): void {
@@ -91,16 +93,25 @@ class WatchedEventsChecker extends StepChecker {
         : unseen.length > 0
           ? `At the end of the run, no watch of ${unseen.join(', ')} delivered the last events. Those events may be lost or late.`
           : undefined;
-    return this.result('Wrong events', this.counts, {
-      verdict: unknownReason === undefined ? 'valid' : 'unknown',
-      // If watches and writes succeeded, the silence may be a bug.
-      ...((written === 0 || watches === 0) && unknownReason !== undefined && { reason: 'thin-evidence' }),
-      // Each event that came was judged. Those that did not come are a matter of liveness.
-      ...(unknownReason !== undefined && { isSafety: false }),
-      summary:
-        unknownReason ??
-        `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} from ${count(written, 'write')}, each event once, in order and without gaps.`,
-    });
+    const { progressRequests, progressAnswers } = this.progress;
+    const answered =
+      progressRequests > 0
+        ? ` The cluster answered ${grouped(progressAnswers)} of ${count(progressRequests, 'progress request')}${progressAnswers === 0 ? ', so no notification was checked' : ''}.`
+        : '';
+    return this.result(
+      'Wrong events',
+      { ...this.counts, ...(progressRequests > 0 && this.progress) },
+      {
+        verdict: unknownReason === undefined ? 'valid' : 'unknown',
+        // If watches and writes succeeded, the silence may be a bug.
+        ...((written === 0 || watches === 0) && unknownReason !== undefined && { reason: 'thin-evidence' }),
+        // Each event that came was judged. Those that did not come are a matter of liveness.
+        ...(unknownReason !== undefined && { isSafety: false }),
+        summary:
+          unknownReason ??
+          `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} from ${count(written, 'write')}, each event once, in order and without gaps.${answered}`,
+      },
+    );
   }
 
   protected begin(invoke: InvokeEvent): void {
@@ -149,9 +160,13 @@ class WatchedEventsChecker extends StepChecker {
   }
 
   private watched(topic: Topic, pair: Required<PairedOperation>): void {
-    const { from } = fromSchema.parse(pair.invoke.value);
+    const { from, progress: asksProgress } = fromSchema.parse(pair.invoke.value);
     const { events, next, compacted, progress } = watchedSchema.parse(pair.completion.value);
     this.counts.watches++;
+    if (asksProgress && compacted === undefined) {
+      this.progress.progressRequests++;
+      if (progress !== undefined) this.progress.progressAnswers++;
+    }
     this.counts.events += events.length;
     const range = events.length === 0 ? 'no event' : `${count(events.length, 'event')} up to revision ${next - 1}`;
     const step = { ...pair, text: `watched from revision ${from} and received ${range}` };

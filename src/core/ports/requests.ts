@@ -20,6 +20,8 @@ export interface Request {
   readonly headers?: Readonly<Record<string, string>>;
   /** Further messages after the body, each sent as JSON on a line of its own, for servers that read a stream. */
   readonly moreBodies?: readonly unknown[];
+  /** The pause before each of `moreBodies`, while the response may already arrive. Default: none. */
+  readonly bodyGapMs?: number;
   readonly timeoutMs: number;
   /**
    * For a response that never ends, such as an event stream: how long to read it, from its first byte, before closing

@@ -9,6 +9,8 @@ const EXPECTED_EFFECTS = [
   'skewed-timer',
   'killed-command',
   'treason',
+  'unanswered-dequeue',
+  'unsynced-entries',
 ] as const;
 
 export type ExpectedEffect = (typeof EXPECTED_EFFECTS)[number];

@@ -1,6 +1,6 @@
 // Which of the findings that a reason excuses are only what a fault is meant to cause. All others are left for review.
 
-import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
+import { CRASHES_CHECK, isEachPlaceDistinct, LEFT_CLEANLY } from '../../checkers/crashes.js';
 import { WIPED } from '../../checkers/replicas/node-faults.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
 import { namesDiskError, namesFailedCall, namesFailedChecksum } from '../../core/history/disk-words.js';
@@ -24,6 +24,8 @@ const REMOVED_FROM_CLUSTER = /\bremoved (\w*self|from( \w+){0,2} (cluster|config
 
 interface Marked {
   readonly reason: MarkReason;
+  /** Absent in a campaign's counts, whose `message` is the kind if the finding has none. */
+  readonly kind?: string;
   readonly message?: string | undefined;
   readonly hadSpoiltBytes?: boolean | undefined;
 }
@@ -41,8 +43,14 @@ export function expectedEffectOf(checker: string, finding: Marked): ExpectedEffe
     case 'stalled-disk':
       return 'disk-exit';
     case 'no-member':
-      if (isExit) return namesOwnRemoval(message) ? 'removed-exit' : undefined;
+      if (isExit) return message === LEFT_CLEANLY || namesOwnRemoval(message) ? 'removed-exit' : undefined;
       return message === WIPED ? 'wiped-member' : undefined;
+    // The checker excuses no more values than there are such dequeues.
+    case 'unknown-dequeue':
+      return 'unanswered-dequeue';
+    // A node may learn that a quorum has stored an entry before it has stored the entry itself.
+    case 'unsynced':
+      return (finding.kind ?? message) === 'committed-entries-lost' ? 'unsynced-entries' : undefined;
     case 'timer-fault':
       return 'skewed-timer';
     case 'node-taken-away':

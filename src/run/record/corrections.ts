@@ -387,6 +387,13 @@ const CORRECTIONS: readonly Correction[] = [
         options.systemOptions.reads === 'lease' ||
         ['liferaft', 'pysyncobj'].includes(options.system)),
   },
+  {
+    revision: 34,
+    what: 'whether a progress request that etcd has dropped is repeated',
+    affects: ({ options: { system, workloadOptions } }) =>
+      system === 'etcd' &&
+      Object.entries(workloadOptions).some(([name, share]) => /\bprogress$/.test(name) && Number(share) > 0),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -81,10 +81,10 @@ export class MemberClient {
     path: string,
     [body, ...moreBodies]: readonly unknown[],
     schema: Schema,
-    collectMs: number,
+    timing: Pick<Request, 'collectMs' | 'bodyGapMs'>,
   ): Promise<z.output<Schema>[]> {
     const untilUs = this.context.clock.nowUs() + this.shareUs;
-    const text = await this.send(path, body, z.string().default(''), untilUs, { moreBodies, collectMs });
+    const text = await this.send(path, body, z.string().default(''), untilUs, { moreBodies, ...timing });
     const lines = text.split('\n').slice(0, -1);
     return lines.map((line) => {
       const { result } = messageSchema.parse(JSON.parse(line));
@@ -133,7 +133,7 @@ export class MemberClient {
     body: unknown,
     schema: Schema,
     untilUs: number,
-    streaming: Pick<Request, 'moreBodies' | 'collectMs'> = {},
+    streaming: Pick<Request, 'moreBodies' | 'collectMs' | 'bodyGapMs'> = {},
   ): Promise<z.output<Schema>> {
     const { requests, clock } = this.context;
     const leftUs = Math.min(untilUs, this.deadlines.operationUs) - clock.nowUs();

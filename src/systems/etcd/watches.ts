@@ -5,6 +5,12 @@ import type { OperationHandlers } from './operations.js';
 /** How long a watch collects events, in milliseconds, unless it has a `lifeMs`. The final watches of a run collect for longer. */
 const COLLECT_MS = { usual: 100, last: 1000 };
 
+/**
+ * etcd drops a progress request while the watch has not caught up, and lets watches catch up every 100 ms
+ * (`progressIfSync` and `watchResyncPeriod` in watchable_store.go).
+ */
+const PROGRESS = { request: { progress_request: {} }, repeats: 6, gapMs: 40 } as const;
+
 const publishSchema = z.record(z.string(), z.number().nullable());
 const publishedSchema = z.object({
   header: z.object({ revision: z.coerce.number() }),
@@ -33,6 +39,10 @@ const messageSchema = z.object({
   events: z.array(eventSchema).default([]),
 });
 
+function isNotification({ created, canceled, events }: z.output<typeof messageSchema>): boolean {
+  return !created && !canceled && events.length === 0;
+}
+
 /** Topics: groups of keys with the topic's name as their prefix, which clients change in transactions and watch. */
 export function topicOperations(): OperationHandlers {
   return {
@@ -55,13 +65,16 @@ export function topicOperations(): OperationHandlers {
       const { from, until = 0, progress = false, lifeMs = COLLECT_MS.usual } = watchSchema.parse(value);
       const create = { create_request: { ...prefixRange(`${topic}/`), start_revision: String(from) } };
       const collectMs = until > 0 ? COLLECT_MS.last : lifeMs;
-      const requests = progress ? [create, { progress_request: {} }] : [create];
-      const received = await member.stream('/v3/watch', requests, messageSchema, collectMs);
+      const requests = progress ? [create, PROGRESS.request] : [create];
+      let received = await member.stream('/v3/watch', requests, messageSchema, { collectMs });
+      if (progress && !received.some((message) => message.canceled || isNotification(message))) {
+        const repeated = [create, ...Array(PROGRESS.repeats).fill(PROGRESS.request)];
+        const timing = { collectMs: (PROGRESS.repeats + 1) * PROGRESS.gapMs, bodyGapMs: PROGRESS.gapMs };
+        received = await member.stream('/v3/watch', repeated, messageSchema, timing);
+      }
       // Stop at the first progress notification. After it, "all future events received in this stream are guaranteed to
       // have a higher revision number" (rpc.proto), so the client need not wait for more.
-      const notified = received.findIndex(
-        ({ created, canceled, events }) => !created && !canceled && events.length === 0,
-      );
+      const notified = received.findIndex(isNotification);
       const messages = notified < 0 ? received : received.slice(0, notified);
       const events = messages
         .flatMap((message) => message.events)

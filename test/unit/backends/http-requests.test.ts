@@ -221,6 +221,17 @@ describe('an answer that does not end', () => {
     expect(reply).toMatchObject({ kind: 'answered', body: '{"watch":1}\n{"progress":{}}' });
   });
 
+  test('may answer each message before the next one is sent', async () => {
+    const { requests } = await httpServer(async (request, response) => {
+      const beganMs = performance.now();
+      for await (const chunk of request) response.write(chunk);
+      response.end(String(performance.now() - beganMs > 100));
+    });
+    const messages = { body: 1, moreBodies: [2, 3], bodyGapMs: 300, collectMs: 60_000 };
+    const reply = await requests.request('n1', { path: '/watch', timeoutMs: 60_000, ...messages });
+    expect(reply).toMatchObject({ kind: 'answered', body: '1\n2\n3\ntrue' });
+  });
+
   test('ends early if the server dies', async () => {
     const { requests } = await httpServer((_, response) => {
       response.writeHead(200, { 'content-type': 'application/json' });

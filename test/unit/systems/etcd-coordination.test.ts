@@ -66,8 +66,17 @@ describe("etcd's watch", () => {
   it('ends at a progress notification if it asked for one', async () => {
     const stream = line({ created: true }) + line({}) + line({ events: [event(4, 'a', 1)] });
     const { answer, asked } = await watch(stream, { from: 3, progress: true });
-    expect(asked[0]?.moreBodies).toEqual([{ progress_request: {} }]);
+    expect(asked.map(({ moreBodies }) => moreBodies)).toEqual([[{ progress_request: {} }]]);
     expect(answer).toMatchObject({ type: 'ok', value: { events: [], next: 10 } });
+  });
+
+  it('asks for progress again and again if etcd has dropped the request', async () => {
+    const { asked } = await watch(line({ created: true }), { from: 3, progress: true });
+    const [, { moreBodies = [], bodyGapMs = 0, collectMs = 0 } = {}] = asked;
+    expect(moreBodies).toContainEqual({ progress_request: {} });
+    // etcd lets watches catch up every 100 ms.
+    expect(moreBodies.length * bodyGapMs).toBeGreaterThan(200);
+    expect(collectMs).toBeGreaterThan(moreBodies.length * bodyGapMs);
   });
 
   it('fails until it has received the revision that it waits for', async () => {
@@ -148,6 +157,18 @@ describe('what etcd said reaches the checker', () => {
     checker.observe({ ...common, kind: 'invoke', value: { from } });
     checker.observe({ ...common, ...answer, kind: answer.type });
     expect((await checker.conclude(0)).anomalies.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  it('how many progress requests were answered', async () => {
+    const checker = watchedEvents();
+    const common = { timeUs: 0, process: 0, f: 'watch', key: 't' };
+    const value = { from: 3, progress: true };
+    for (const stream of [line({}), '', '']) {
+      const { answer } = await watch(line({ created: true }) + stream, value);
+      checker.observe({ ...common, kind: 'invoke', value });
+      checker.observe({ ...common, ...answer, kind: answer.type });
+    }
+    expect((await checker.conclude(0)).facts).toMatchObject({ progressRequests: 3, progressAnswers: 1 });
   });
 
   it('a value that is no JSON', async () => {

@@ -46,6 +46,8 @@ class Call {
   private readonly sharesConnection: boolean;
   private readonly port: number;
   private unsent: Uint8Array;
+  private readonly laterParts: Buffer[];
+  private gapTimer: unknown;
   private hasSent = false;
   private received = Buffer.alloc(0);
   private answer: HttpAnswer | undefined;
@@ -59,7 +61,8 @@ class Call {
     private readonly request: Request,
     private readonly resolve: (reply: Reply) => void,
   ) {
-    const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
+    const { method, headers, payload = Buffer.alloc(0), laterParts } = encodeRequest(request);
+    this.laterParts = [...laterParts];
     const own = context.portsOf(node);
     this.port = portNumberOf(request.port, own);
     const usual = context.keepsConnections && this.port === own.clientPort ? 'keep-alive' : 'close';
@@ -89,6 +92,17 @@ class Call {
     } else {
       this.socket = tcp.connect(tcp.host(CLIENTS_HOST) as TcpHost, { host: this.node, port: this.port }, owner);
     }
+    this.sendNextPartLater();
+  }
+
+  private sendNextPartLater(): void {
+    const part = this.laterParts.shift();
+    if (!part) return;
+    this.gapTimer = this.context.clock.setTimer(usFromMs(this.request.bodyGapMs ?? 0), () => {
+      this.unsent = Buffer.concat([this.unsent, part]);
+      this.sendNextPartLater();
+      this.proceed();
+    });
   }
 
   private proceed(): void {
@@ -147,6 +161,7 @@ class Call {
 
   private settle(reply: Reply): void {
     this.context.clock.clearTimer(this.timer);
+    if (this.gapTimer !== undefined) this.context.clock.clearTimer(this.gapTimer);
     this.context.world.linger();
     this.socket?.close();
     this.socket = undefined;

@@ -57,6 +57,10 @@ it.each<[string, MarkReason, string, string | undefined]>([
   ['crashes', 'traitor', 'index out of range', undefined],
   ['reported-status', 'traitor', '', 'treason'],
   ['reported-status', 'unsynced', '', undefined],
+  ['reported-status', 'unsynced', 'term-fell', undefined],
+  ['reported-status', 'unsynced', 'committed-entries-lost', 'unsynced-entries'],
+  ['reported-status', 'unacknowledged', 'committed-entries-lost', undefined],
+  ['total-queue', 'unknown-dequeue', 'lost-value', 'unanswered-dequeue'],
   ['raft-safety', 'timer-fault', '', 'skewed-timer'],
 ])('what %s excuses as %s with the message "%s" is the expected effect %s', (checker, reason, message, effect) => {
   expect(expectedEffectOf(checker, { reason, message })).toBe(effect);
@@ -77,6 +81,22 @@ it.each([
   const rows = countMarked([judged([log(9, 1, 2.9), removal, log(0, 4, 4.2)]).conclude()]);
   expect(rows.map(({ reason, expected }) => [reason, expected])).toEqual([['no-member', effect]]);
 });
+
+it.each([
+  [0, [], 'removed-exit'],
+  [1, [], undefined],
+  [0, ['FATAL: cannot close the log'], undefined],
+])(
+  'the exit of a removed member with code %i after the lines %j is the expected effect %s',
+  async (exitCode, lines, effect) => {
+    const log = [...lines, 'stopped remote peer'];
+    const crash = { kind: 'crash', timeUs: 1e6, node: 'n1', cause: 'exit', exitCode, log } as const;
+    const note: RunEvent = { kind: 'note', timeUs: 1e6, text: '', excuse: 'no-member', crash };
+    expect(countMarked(await checkEvents([note], [crashChecker()], 1000)).map(({ expected }) => expected)).toEqual([
+      effect,
+    ]);
+  },
+);
 
 describe('an exit of n1 over a checksum', () => {
   const exitAt = (seconds: number): RunEvent => {
