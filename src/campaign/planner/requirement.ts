@@ -11,8 +11,8 @@ import type { Suite } from './suite.js';
 export type Requirement =
   // The figures of real servers, measured in a run `like` the certification's others.
   | { readonly kind: 'pace'; readonly like: RunOptions }
-  // `after` is a try of the same run that tested too little.
-  | { readonly kind: 'run'; readonly run: RequiredRun; readonly after?: CampaignRun }
+  // `after` is a try of the same run that tested too little, and `repetitions` came before that try.
+  | { readonly kind: 'run'; readonly run: RequiredRun; readonly after?: CampaignRun; readonly repetitions?: number }
   // A stored run again, with the same seed and faults.
   | { readonly kind: 'stored-run'; readonly run: CampaignRun }
   // Cases of the conformance suite.

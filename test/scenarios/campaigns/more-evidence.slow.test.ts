@@ -127,6 +127,26 @@ describe('a simulated campaign', () => {
     expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
   });
 
+  it.for([
+    [3, 'valid', [1, 1, 2, 3]],
+    [Number.POSITIVE_INFINITY, 'unknown', [1, 1, 2, 3, 4]],
+  ] as const)(
+    'makes a run longer that needs %d times its time limit, and is %s',
+    async ([needed, verdict, lengths]) => {
+      const minutes: number[] = [];
+      const pool = imaginaryPool(1, (_, { options: { nemeses, timeLimitMs } }) => {
+        if (nemeses.map(({ name }) => name).join() !== 'pause') return 'valid';
+        minutes.push(timeLimitMs / 60_000);
+        return timeLimitMs < needed * 60_000 ? 'thin-evidence' : 'valid';
+      });
+      const { record } = await certify(SMALL, await smallEnvironment({ pool }));
+      expect([record.runs.find(({ title }) => /^register × pause[^+]*$/.test(title))?.verdict, minutes]).toEqual([
+        verdict,
+        lengths,
+      ]);
+    },
+  );
+
   it('keeps a run whose probe failed', async () => {
     const { record } = await certified({ ...unreliable((run) => run === 2), name: 'sim', traits: SIMULATED_TRAITS });
     expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);

@@ -41,8 +41,10 @@ const ETCD: CertifyOptions = {
 interface Imagined extends Partial<CampaignEnvironment> {
   readonly width?: number;
   readonly decide?: (request: RunRequest) => Ending;
-  /** A kind of fault under which no operation is ever acknowledged. */
+  /** A kind of fault under which hardly any operation is acknowledged. */
   readonly starves?: string;
+  /** How many operations are acknowledged under that kind, in the n-th run that has it. Default: none. */
+  readonly starved?: (run: number) => number;
   /** A nemesis that never finds a moment for its faults. */
   readonly idles?: string;
   /** Overrides how a run ended. */
@@ -50,7 +52,16 @@ interface Imagined extends Partial<CampaignEnvironment> {
 }
 
 /** An environment whose runs are imagined. Each has the kinds of fault that its nemeses ask for. */
-async function imagining({ width = 1, decide = () => 'valid', starves, idles, change, ...more }: Imagined = {}) {
+async function imagining({
+  width = 1,
+  decide = () => 'valid',
+  starves,
+  starved,
+  idles,
+  change,
+  ...more
+}: Imagined = {}) {
+  let starvedRuns = 0;
   const requests: RunRequest[] = [];
   const imaginary = imaginaryPool(width, (_, request) => decide(request));
   const perform: typeof imaginary.perform = async (request, given): Promise<RunSummary> => {
@@ -58,7 +69,8 @@ async function imagining({ width = 1, decide = () => 'valid', starves, idles, ch
     if (request.keeps !== 'never') requests.push(request);
     const { nemeses } = await planRun(request.options, more.catalogue ?? catalogue);
     const kinds = nemeses.flatMap((each) => (each.spec.name === idles ? [] : each.kinds));
-    const faults = kinds.map((kind) => [kind, { injected: 1, confirmed: 1, ok: kind === starves ? 0 : 50 }]);
+    const few = kinds.some((kind) => kind === starves) ? (starved?.(++starvedRuns) ?? 0) : 0;
+    const faults = kinds.map((kind) => [kind, { injected: 1, confirmed: 1, ok: kind === starves ? few : 50 }]);
     const run = await imaginary.perform(request, given);
     const pace = (request.measures || request.observes === 'calibration') && { calibration: { electionMs: 400 } };
     return { ...run, ...pace, counts: { ...run.counts, faults: Object.fromEntries(faults) }, ...change?.(request) };
@@ -159,6 +171,11 @@ describe('a certification of a server in the simulator', () => {
   it('is unknown if a node did not come back, however much the other runs showed', async () => {
     const { record } = await certified({ decide: ({ title }) => (title === DRAWN_RUN ? 'node-not-back' : 'valid') });
     expect(record.verdict).toBe('unknown');
+  });
+
+  it('goes on for as long as its runs add operations under a kind of fault, even if some add none', async () => {
+    const { record } = await certified({ starves: 'loss', starved: (run) => (run % 3 === 0 ? 2 : 0) });
+    expect(record.verdict).toBe('valid');
   });
 
   it('is unknown if no client was served under one kind of fault, and names it', async () => {

@@ -3,9 +3,11 @@ import { LEFT_OUT_SCENARIO } from '../../../core/contracts/scenario.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { Calibration } from '../../../results/store/calibration.js';
+import type { CampaignRun } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { unknownReasonOfListed } from '../../../results/verdict/tally.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
@@ -16,11 +18,22 @@ import type { Search } from '../search.js';
 import type { Source } from '../source.js';
 import { nemesisFor } from './missing-evidence.js';
 
-/** The maximum number of times that a run is repeated, and of runs that are added for one kind of fault. */
-export const MOST_AGAIN = 2;
+/** The most repetitions of a run that has tested too little, and the most runs that are added for one kind of fault. */
+const MOST_FOR_EVIDENCE = 4;
+
+/** The most repetitions of a run that the machine has spoilt. */
+const MOST_FOR_MACHINE = 2;
 
 /** The minimum duration of an added run on servers. */
 const ADDED_RUN_MS = 30_000;
+
+export function mostRepetitionsOf(run: CampaignRun): number {
+  return hasThinEvidence(run) ? MOST_FOR_EVIDENCE : MOST_FOR_MACHINE;
+}
+
+function hasThinEvidence(run: CampaignRun): boolean {
+  return unknownReasonOfListed(run)?.reason === 'thin-evidence';
+}
 
 /** Proposes the runs that a certification requires. The cluster's `pace` proposes the one that measures it. */
 export function requiredRuns({ drawer: { target }, record, environment }: Search): Source {
@@ -31,8 +44,11 @@ export function requiredRuns({ drawer: { target }, record, environment }: Search
           return undefined;
         case 'run': {
           const { repetition: _, paced: __, ...run } = atPace(required.run, record.calibration);
-          const { after } = required;
-          return after ? { ...run, alone: true, options: { ...run.options, seed: hash32('again', after.seed) } } : run;
+          const { after, repetitions = 0 } = required;
+          if (!after) return run;
+          // If another seed has not helped, the run may be too short for this system.
+          const timeLimitMs = run.options.timeLimitMs * (hasThinEvidence(after) ? 1 + repetitions : 1);
+          return { ...run, alone: true, options: { ...run.options, timeLimitMs, seed: hash32('again', after.seed) } };
         }
         case 'stored-run': {
           const { runId, title, judgesService } = required.run;
@@ -58,7 +74,7 @@ export function requiredRuns({ drawer: { target }, record, environment }: Search
 }
 
 /**
- * The runs that may be added in real time for an undertested kind of fault. They have a single nemesis, which one of
+ * The runs that may be added for an undertested kind of fault. They have a single nemesis, which one of
  * the `required` runs has too.
  */
 export function addedRuns(
@@ -67,7 +83,6 @@ export function addedRuns(
   catalogue: Catalogue,
   calibration: Calibration = {},
 ): RequiredRun[] {
-  if (traitsOf(backend, catalogue).virtualTime) return [];
   const own = required.filter(({ options }) => options.backend === backend);
   const planned = own.map((run) => atPace(run, calibration).options);
   const names = planned.flatMap(({ nemeses }) => nemeses.map(({ name }) => name));
@@ -75,7 +90,7 @@ export function addedRuns(
   const [like] = planned.toSorted((left, right) => left.rate - right.rate);
   if (best === undefined || like === undefined) return [];
   const faults = own.some(({ paced }) => paced) ? inLongRounds([best], calibration, ADDED_RUN_MS) : { nemeses: [best] };
-  return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
+  return Array.from({ length: MOST_FOR_EVIDENCE }, (_, repetition) => {
     const title = `${like.workload} × ${pluginArgument(best.name, best.options)} (${backend}, added run ${repetition + 1})`;
     const options: RunOptions = { ...like, ...faults, seed: hash32(title, like.seed) };
     return { title, repetition, options, keeps: 'always', alone: true };

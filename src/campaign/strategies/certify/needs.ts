@@ -13,7 +13,7 @@ import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { ALL_STANDARD_SCENARIOS } from '../../../scenarios/standard.js';
 import { isOfShard } from '../../loop/campaign.js';
 import { type MissingEvidence, unfiredScenarioNote } from '../../planner/sources/missing-evidence.js';
-import { undertestedFaultKinds } from './operations-under-faults.js';
+import { MIN_ACKNOWLEDGED, undertestedFaultKinds } from './operations-under-faults.js';
 
 /** The evidence that a certification of a server gathers in episodes. */
 export type RequiredEvidence = NonNullable<CampaignPlan['needs']>;
@@ -30,18 +30,39 @@ export function missingEvidenceOf(
   const valid = validRuns(needs, runs);
   const faults = (plan?.faults ?? []).filter(({ backend }) => backend === needs.backend);
   const hardly = undertestedFaultKinds(faults, valid).map(({ kind }) => kind);
-  const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
-  const episodesOf = (name: string) =>
-    sum(valid, (run) => (testedWorkloadsOf(run).includes(name) ? (run.episodes ?? 0) : 0));
   const kinds = faults.flatMap((each) => each.kinds);
   const isUnplayed = (name: string) => scenarios?.unplayed.includes(name) && !scenarios.impossible.includes(name);
   return {
     scenarios: shareOf(SCENARIO_NAMES, shard).filter(isUnplayed),
-    kinds: shareOf(kinds, shard).filter((kind) => hardly.includes(kind) || confirmed(kind) < needs.faultsOfEachKind),
+    kinds: shareOf(kinds, shard).filter(
+      (kind) => hardly.includes(kind) || confirmedIn(valid, kind) < needs.faultsOfEachKind,
+    ),
     nemeses: shareOf(needs.nemeses, shard).filter((name) => !valid.some((run) => nemesesOf(run).includes(name))),
-    workloads: shareOf(needs.workloads, shard).filter((name) => episodesOf(name) < needs.episodesOfEachWorkload),
+    workloads: shareOf(needs.workloads, shard).filter((name) => episodesIn(valid, name) < needs.episodesOfEachWorkload),
     episodes: Math.max(0, episodesNeeded(needs, shard) - episodesPlayed(needs, runs)),
   };
+}
+
+/** A number that falls with each fault, operation and episode that the campaign gathers of what it lacks. */
+export function shortfallOf(needs: RequiredEvidence, record: Gathered): number {
+  const { scenarios, nemeses, kinds, workloads } = missingEvidenceOf(needs, record);
+  const valid = validRuns(needs, record.runs);
+  const hardly = undertestedFaultKinds([{ backend: needs.backend, kinds: [...kinds] }], valid);
+  return (
+    scenarios.length +
+    nemeses.length +
+    sum(hardly, ({ acknowledged }) => MIN_ACKNOWLEDGED - acknowledged) +
+    sum(kinds, (kind) => Math.max(0, needs.faultsOfEachKind - confirmedIn(valid, kind))) +
+    sum(workloads, (name) => needs.episodesOfEachWorkload - episodesIn(valid, name))
+  );
+}
+
+function confirmedIn(runs: readonly CampaignRun[], kind: FaultKind): number {
+  return sum(runs, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
+}
+
+function episodesIn(runs: readonly CampaignRun[], workload: string): number {
+  return sum(runs, (run) => (testedWorkloadsOf(run).includes(workload) ? (run.episodes ?? 0) : 0));
 }
 
 export function isNothingMissing({ episodes, ...lists }: MissingEvidence): boolean {

@@ -3,7 +3,7 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { CampaignEvidence, CampaignPlan, CampaignRun } from '../../../results/store/campaign-record.js';
 
 /** Acknowledged operations that a certification needs under each kind of fault. */
-const MIN_ACKNOWLEDGED = 20;
+export const MIN_ACKNOWLEDGED = 20;
 
 type Runs = readonly Pick<CampaignRun, 'backend' | 'counts'>[];
 

@@ -7,21 +7,21 @@ import type { RunDrawer } from '../../drawing/draw-run.js';
 import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
 import type { PreviewRun } from '../../loop/strategy.js';
 import type { Requirement } from '../../planner/requirement.js';
-import { addedRuns, MOST_AGAIN } from '../../planner/sources/required-runs.js';
+import { addedRuns, mostRepetitionsOf } from '../../planner/sources/required-runs.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import { isRepeatedByResume } from '../../runs/run-summary.js';
 import type { CaseRuns } from './case-runs.js';
 import type { EpisodeRuns } from './episode-runs.js';
 import type { Gap } from './gap.js';
-import { hasNewViolation } from './needs.js';
+import { hasNewViolation, shortfallOf } from './needs.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
 import { isVariedRun, type PlannedCampaign, type TitledRun } from './plan-campaign.js';
 import type { Planners } from './planners.js';
 import { asRandomized } from './randomized-runs.js';
 import { BackgroundLane, inOrder } from './run-order.js';
 
-/** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
-const SPARE_TRIES = 2;
+/** The evidence that is still missing at the end gets runs of its own, until this many tries in a row have added nothing. */
+const MOST_FUTILE_TRIES = 5;
 
 /** Says what a certification still lacks, one run at a time. The certification ends when nothing is left. */
 export class StoppingRule {
@@ -69,7 +69,7 @@ export class StoppingRule {
     planners: Planners,
     peek: PreviewRun,
   ): AsyncGenerator<Gap | 'wait'> {
-    const { backend, faultsOfEachKind, episodesOfEachWorkload } = episodes.needs;
+    const { backend } = episodes.needs;
     const failed = episodes.takeUnfinished();
     const planner = await planners.of(backend);
     for (const run of failed) yield episodes.repetition(run);
@@ -85,10 +85,11 @@ export class StoppingRule {
       if (episodes.toBegin() <= 0) break;
       yield episodes.drawnRun();
     }
-    const mostTries = SPARE_TRIES + Math.max(faultsOfEachKind, episodesOfEachWorkload);
-    for (let tries = 0; tries < mostTries && !episodes.hasEnded() && !hasNewViolation(this.record); tries++) {
+    for (let futile = 0; futile < MOST_FUTILE_TRIES && !episodes.hasEnded() && !hasNewViolation(this.record); ) {
+      const before = shortfallOf(episodes.needs, this.record);
       yield* episodes.scriptedRuns();
       yield 'wait';
+      futile = shortfallOf(episodes.needs, this.record) < before ? 0 : futile + 1;
     }
     yield 'wait';
     await episodes.end();
@@ -163,7 +164,7 @@ export class StoppingRule {
     const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
     const wasUnlucky = (run: CampaignRun) => mayRepeat(unknownReasonOfListed(run), traitsOf(run.backend, catalogue));
     const open = runs.filter((run) => run.verdict !== 'valid' && !isUncountedSample(run));
-    if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
+    if (!open.every((run) => wasUnlucky(run) && repetitions(run) < mostRepetitionsOf(run))) return undefined;
     const required = this.own.flatMap((run) => (isVariedRun(run) ? [] : run));
     const isUnmeasured = required.some(({ paced }) => paced) && calibration === undefined;
     // Another shard's runs may test a kind of fault too.
@@ -173,7 +174,7 @@ export class StoppingRule {
     if (after) {
       const added = faults.flatMap(({ backend, kinds }) => kinds.flatMap((kind) => addedFor({ backend, kind })));
       const run = [...required, ...added].find(({ title }) => title === after.title);
-      return run && { kind: 'run', run, after };
+      return run && { kind: 'run', run, after, repetitions: repetitions(after) };
     }
     const unused = undertestedFaultKinds(faults, runs).map((fault) =>
       addedFor(fault).find(({ title }) => runs.every((run) => run.title !== title)),
