@@ -4,6 +4,8 @@ import { withBugsOfMainBranch } from '../campaign/bugs/for-change.js';
 import { openBugFolder } from '../campaign/bugs/open-folder.js';
 import type { CampaignEnvironment, StoredCampaign } from '../campaign/runs/environment.js';
 import { defaultJobs } from '../campaign/runs/pool/default-jobs.js';
+import type { RunRequest } from '../campaign/runs/run-request.js';
+import type { EarlyViolation } from '../campaign/runs/run-summary.js';
 import { seedShiftNote } from '../campaign/strategies/draw-seed.js';
 import type { System } from '../core/contracts/system.js';
 import { count, grouped } from '../core/kernel/count.js';
@@ -17,7 +19,7 @@ import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { withViolationOnce } from '../results/story/told-once.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
-import { type FailureId, nameInSentence, nameOf, sameFailure } from '../results/verdict/failure.js';
+import { nameInSentence, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { byCause } from '../results/verdict/occurrences.js';
 import { countRuns } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
@@ -83,20 +85,13 @@ export async function performCampaign(
       view.clear();
       session.note(lines.join('\n'));
     };
-    const told: FailureId[] = [];
-    const tellOnce = (failure: FailureId, where: string, headline: string, steps: readonly string[] = []): void => {
-      if (told.some((each) => sameFailure(each, failure))) return;
-      told.push(failure);
-      tell(
-        `${verdictWord('invalid')}: ${nameOf(failure)} ${where}`,
-        // A story ends with its violation. The summary tells the circumstances.
-        steps.length > 0 ? renderAbridgedStory(withViolationOnce(steps)) : `  ${splitHeadline(headline).headline}`,
-      );
-    };
+    /** The violations with a story. One is printed only once its run is stored. */
+    const stories: (EarlyViolation & Pick<RunRequest, 'number' | 'title'>)[] = [];
+    let told = 0;
     let search: CampaignRecord | undefined;
     // The record's time advances only when a run is counted, and so stands still while a failure is shrunk.
     let beganMs = 0;
-    const soFar = (record: CampaignRecord) => describeSearch(record, told.length, performance.now() - beganMs);
+    const soFar = (record: CampaignRecord) => describeSearch(record, told, performance.now() - beganMs);
     return perform({
       catalogue,
       store: new ResultsStore(results),
@@ -129,13 +124,24 @@ export async function performCampaign(
         ),
       onOutlook: view.expect,
       onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
-      onFound({ failures, headline, steps }, { number, title }) {
-        for (const failure of failures)
-          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${rewordForUsers(title)}`, headline, steps);
+      onFound(violation, { number, title }) {
+        if (violation.steps) stories.push({ ...violation, number, title });
       },
       onFailure(failure, cause) {
+        const { firstRun, headline } = failure;
         const sign = cause ? `, perhaps another symptom of ${nameOf(cause)}` : '';
-        tellOnce(failure, `in run ${grouped(failure.firstRun)}${sign}`, failure.headline);
+        const story = stories.find(
+          ({ failures, number = firstRun }) =>
+            number === firstRun && failures.some((each) => sameFailure(each, failure)),
+        );
+        const steps = story?.steps ?? [];
+        const where = story && !story.number ? `with ${rewordForUsers(story.title)}` : `in run ${grouped(firstRun)}`;
+        told++;
+        tell(
+          `${verdictWord('invalid')}: ${nameOf(failure)} ${where}${sign}`,
+          // A story ends with its violation. The summary tells the circumstances.
+          steps.length > 0 ? renderAbridgedStory(withViolationOnce(steps)) : `  ${splitHeadline(headline).headline}`,
+        );
         const runId = failure.awaitsShrinking && !failFast && !cause && failure.smallest?.runId;
         if (!runId || signal.aborted) return;
         const command = shrinkCommand(failure, resolve(results), runId);

@@ -115,6 +115,8 @@ class Loop {
   private readonly graceOver = new AbortController();
   /** Aborted when the campaign abandons the runs in progress. */
   private readonly late = new AbortController();
+  /** The new failures that the stored record lacks. Nobody is told of them yet, because the process may be killed. */
+  private readonly unwritten: Parameters<NonNullable<CampaignEnvironment['onFailure']>>[] = [];
   private runsLeft: number;
   private hasViolation = false;
   private dueMs = 0;
@@ -138,7 +140,8 @@ class Loop {
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
     this.timekeeper = new TimeLeftReporter(record, strategy, budget, environment, () => this.runsLeft);
     const { bugs, shrinks } = environment;
-    const keeping = { ...environment, elapsedMs: this.elapsedMs, budget, headroom, pool: this.pool };
+    const onFailure: CampaignEnvironment['onFailure'] = (...found) => void this.unwritten.push(found);
+    const keeping = { ...environment, onFailure, elapsedMs: this.elapsedMs, budget, headroom, pool: this.pool };
     // With a folder of bugs, its ledger chooses what is shrunk.
     const ledger = record.search
       ? new SearchLedger(folder, record, { ...keeping, shrinks: shrinks && !bugs })
@@ -212,6 +215,7 @@ class Loop {
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
     const peek: PreviewRun = (request, onProgress = () => {}) => this.onPool(request, { onProgress });
     if (this.ledger.begin) this.hasViolation = await this.ledger.begin();
+    if (this.unwritten.length > 0) this.write();
     for await (const turn of strategy.turns(peek)) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
       const mayBegin = () =>
@@ -424,7 +428,8 @@ class Loop {
         turn.learn(runs);
         if (runs.length > 0) this.timekeeper.counted();
         record.wallMs = this.elapsedMs();
-        if (runs.some(({ runId, exampleId }) => runId ?? exampleId) || Date.now() >= this.dueMs) this.write();
+        const hasNews = this.unwritten.length > 0 || runs.some(({ runId, exampleId }) => runId ?? exampleId);
+        if (hasNews || Date.now() >= this.dueMs) this.write();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {
         this.errors.push(error);
@@ -453,5 +458,6 @@ class Loop {
     addTime(record, spent);
     const pauseMs = Math.min(LONGEST_WRITE_PAUSE_MS, (spent.assay ?? 0) / WRITING_SHARE);
     this.dueMs = Date.now() + Math.max(WRITE_MS, pauseMs);
+    for (const found of this.unwritten.splice(0)) environment.onFailure?.(...found);
   }
 }

@@ -63,9 +63,9 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly onEstimate?: (estimate: DurationEstimate) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
-  /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */
+  /** Called as soon as a run of a search has a violation, before the run is repeated, stored or counted. */
   readonly onFound?: (violation: EarlyViolation, request: RunRequest) => void;
-  /** Called when a search counts a new failure. So far, it seems to be another sign of `cause`. */
+  /** Called when a search has stored a new failure, its run and the record. So far, it seems to be another sign of `cause`. */
   readonly onFailure?: (failure: FoundFailure, cause?: FoundFailure) => void;
   /** Gets a sentence about what a proof does next, and what that costs. */
   readonly onPlan?: (text: string) => void;

@@ -23,7 +23,7 @@ export class CampaignSummary {
     let dueMs: number | undefined;
     this.timer = setInterval(() => {
       if (session.signal.aborted) dueMs ??= performance.now() + PATIENCE_MS;
-      // Wait for a violation that has been announced: a summary without it would be false.
+      // Wait for a violation that is being stored: a summary without it would be false.
       if (dueMs === undefined || performance.now() < dueMs || campaign.hasUncountedViolation()) return;
       this.stop();
       session.noteBesideProgress('The last runs are still cleaning up. This is the result so far.');

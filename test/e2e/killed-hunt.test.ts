@@ -1,0 +1,25 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { assay, sendSignal, temporaryFolder } from '../support/program.js';
+
+const HUNT = 'hunt raft --reads follower --seed 1 --jobs 2 --budget 5m'.split(' ');
+
+/** Kills the hunt as soon as it has printed a violation. */
+async function killedAtFirstFind(folder: string, flags: readonly string[] = []): Promise<void> {
+  const running = assay(folder, [...HUNT, ...flags]);
+  running.stderr?.on('data', (text: Buffer) => {
+    if (text.includes('invalid: stale-read')) sendSignal(running, 'SIGKILL');
+  });
+  expect((await running).signal).toBe('SIGKILL');
+}
+
+it('a hunt that is killed has stored the violation that it printed', async () => {
+  const folder = temporaryFolder();
+  await killedAtFirstFind(folder);
+  const results = join(folder, 'results');
+  const [campaign = ''] = readdirSync(results).filter((name) => name.includes('-hunt-'));
+  const { verdict, failures } = JSON.parse(readFileSync(join(results, campaign, 'campaign.json'), 'utf8'));
+  expect({ verdict, rule: failures?.[0].rule }).toEqual({ verdict: 'invalid', rule: 'stale-read' });
+  expect(existsSync(join(results, failures[0].smallest.runId, 'report.html'))).toBe(true);
+});
