@@ -21,7 +21,7 @@ export const nightLogSchema = z.object({
   situations: z.array(z.string()),
   /** The episodes that reached something that no night had, or whose leads are open. */
   episodes: z.array(rememberedEpisodeSchema),
-  /** The time of its runs, and of those since a function or a situation was last new. Absent: none was. */
+  /** The wall-clock time of its runs, and of those since a function or a situation was last new. Absent: none was. */
   cpuMs: amount,
   sinceNewMs: amount.optional(),
   /** For the geometric mean of the time from the last heal until the cluster served, in milliseconds. */

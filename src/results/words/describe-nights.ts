@@ -19,8 +19,8 @@ export function describeAllNights({ bugs }: CampaignRecord): string | undefined 
 }
 
 /**
- * "All 5 nights: 61 of 267 scenarios tried, 1,912 functions and 31 protocol situations reached, the last new one 4 CPU
- * minutes ago. The other scenarios need about 3 CPU hours."
+ * "All 5 nights: 61 of 267 scenarios tried, 1,912 functions and 31 protocol situations reached, the last new one 4
+ * minutes of runs ago. The other scenarios need about 3 hours of runs."
  */
 export function describeProgress({
   nights,
@@ -43,19 +43,19 @@ export function describeProgress({
       : []),
     ...(reached.length > 0
       ? [
-          `${enumerated(reached)} reached, the last new one ${sinceNewMs < 500 ? 'just now' : `${describeCpuTime(sinceNewMs)} ago`}`,
+          `${enumerated(reached)} reached, the last new one ${sinceNewMs < 500 ? 'just now' : `${describeRunTime(sinceNewMs)} of runs ago`}`,
         ]
       : []),
   ];
-  const rest = tried < of && restMs ? ` The other scenarios need about ${describeCpuTime(restMs)}.` : '';
+  const rest = tried < of && restMs ? ` The other scenarios need about ${describeRunTime(restMs)} of runs.` : '';
   return `${nights === 1 ? 'First night' : `All ${grouped(nights)} nights`}: ${parts.join(', ') || 'nothing to count'}.${rest}`;
 }
 
-/** "40 CPU seconds", "12 CPU minutes", "3 CPU hours" */
-export function describeCpuTime(ms: number): string {
+/** The wall-clock time of runs, summed over all jobs: "40 seconds", "12 minutes", "3 hours" */
+export function describeRunTime(ms: number): string {
   const seconds = ms / 1000;
-  if (seconds < 120) return count(Math.round(seconds), 'CPU second');
-  return seconds < 7200 ? count(Math.round(seconds / 60), 'CPU minute') : count(Math.round(seconds / 3600), 'CPU hour');
+  if (seconds < 120) return count(Math.round(seconds), 'second');
+  return seconds < 7200 ? count(Math.round(seconds / 60), 'minute') : count(Math.round(seconds / 3600), 'hour');
 }
 
 /** Undefined if the memory was read and written. */

@@ -3,8 +3,8 @@ import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { NightlyResult, NightProgress } from '../../store/bugs.js';
 import { describeMoment } from '../../words/describe-bugs.js';
 import {
-  describeCpuTime,
   describeProgress,
+  describeRunTime,
   describeSlowdown,
   NIGHTLY_TIMES,
   slowdownOf,
@@ -28,8 +28,8 @@ const PLOTS: readonly Plot[] = [
   { title: 'Scenarios tried',             of: (night) => night.scenarios?.tried, shown: grouped, top: (night) => night.scenarios?.of },
   { title: 'Functions reached',           of: (night) => night.functions || undefined,  shown: grouped },
   { title: 'Protocol situations reached', of: (night) => night.situations || undefined, shown: grouped },
-  { title: 'Time since something new',    of: (night) => night.sinceNewMs, shown: describeCpuTime },
-  { title: 'Time for the untried rest',   of: (night) => night.restMs,     shown: describeCpuTime },
+  { title: 'Time since something new',    of: (night) => night.sinceNewMs, shown: describeRunTime },
+  { title: 'Time for the untried rest',   of: (night) => night.restMs,     shown: describeRunTime },
   { title: 'Time to replace a leader',    of: (night) => night.electionMs, shown: asTime, time: 'electionMs' },
   { title: 'Time to serve after faults',  of: (night) => night.recoveryMs, shown: asTime, time: 'recoveryMs' },
 ];

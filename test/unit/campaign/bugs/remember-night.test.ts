@@ -140,7 +140,7 @@ describe('the progress of nights', () => {
       })
       .add({ scenarios, tried: { c: 1 }, ran: ['f'], idle: ['g'], code: 'b' });
     expect(describeProgress(nights.progress)).toBe(
-      'All 2 nights: 2 of 5 scenarios tried (1 on this build), 1 function and 1 protocol situation reached, the last new one 3 CPU minutes ago. The other scenarios need about 3 CPU minutes.',
+      'All 2 nights: 2 of 5 scenarios tried (1 on this build), 1 function and 1 protocol situation reached, the last new one 3 minutes of runs ago. The other scenarios need about 3 minutes of runs.',
     );
   });
 
