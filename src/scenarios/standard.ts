@@ -2,13 +2,16 @@ import {
   defineScenario,
   disk,
   type FaultKind,
+  inOrder,
   kill,
   membership,
   packet,
   partition,
   power,
+  repeated,
   type Scenario,
   type Steps,
+  withNemesisOptions,
 } from 'assay/plugin';
 import { STANDARD_LEADER_CHANGES } from './leader-changes.js';
 import { MINORITY_LEADS } from './mixing.js';
@@ -77,6 +80,32 @@ export const TWINNED_LEADER = scenario(
   [[{ ...SPLIT_LEADER, rounds: 4 }], [{ ...EQUIVOCATING_LEADER, rounds: 4 }]],
 );
 
+/** It lasts for several elections, also in an episode. */
+const HALVES = partition({ shape: 'tie' }, { lastsMs: [2000, 2500], pausesMs: [1, 2], fillsMs: 2500 });
+
+/** The cluster splits while it has no leader, so that both halves vote in the same term. */
+const AFTER_RESTART = inOrder([
+  kill({ target: 'leader' }, { lastsMs: [1, 10], pausesMs: [200, 400] }),
+  withNemesisOptions(HALVES, { after: 'fault' }),
+]);
+
+/** The same for nodes that must not crash. All become candidates, and have about the same term. */
+const AFTER_ISOLATION = inOrder([
+  partition({ shape: 'isolate-all' }, { lastsMs: [600, 900], pausesMs: [200, 400] }),
+  HALVES,
+]);
+
+/** Finds a quorum of half the nodes. It gets a cluster of an even size, and so a run of its own. */
+export const EVEN_SPLIT = scenario(
+  'an even split',
+  ['cut'],
+  [],
+  [repeated(3, AFTER_RESTART), repeated(5, AFTER_ISOLATION)].map((steps) =>
+    // The system keeps its defaults, and may refuse a time limit below its timeouts.
+    [...repeated(1, inOrder([HALVES])), ...steps].map((step) => ({ ...step, fixes: { timeLimitMs: 10_000 } })),
+  ),
+);
+
 /** The name of the scenario that pauses threads all over the program's own code. */
 export const SWEEPING_SCENARIO = 'held threads';
 
@@ -90,6 +119,7 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   POWER_LOSS_OF_ALL,
   KILL_OF_ALL,
   PAUSED_LEADER,
+  EVEN_SPLIT,
   // Snapshots that are taken, sent or installed wrongly.
   scenario(
     'a node far behind',

@@ -3,11 +3,12 @@ import type { Steps } from '../../core/contracts/scenario-steps.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { isStandard, type StandardScenario, SWEEPING_SCENARIO } from '../../scenarios/standard.js';
+import { EVEN_SPLIT, isStandard, type StandardScenario, SWEEPING_SCENARIO } from '../../scenarios/standard.js';
 import { crashShare } from './audits.js';
 import { isScripted } from './chosen-nemeses.js';
 import { CLUSTER_KIND_TRAITS, type ClusterKind, kindOf } from './cluster-kinds.js';
 import { type Episode, EpisodeDrawer, type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
+import { evenSizeOf } from './even-size.js';
 import {
   type DrawnRun,
   drawWorkload,
@@ -74,6 +75,7 @@ export class RunDrawer {
     const cluster = await this.clusterOf(this.target.plain(0));
     const possible: StandardScenario[] = [];
     for (const scenario of this.table.filter(isStandard)) {
+      if (scenario.name === EVEN_SPLIT.name && !evenSizeOf(this.target)) continue;
       const schedule = scenario.needs.every(cluster.has) && (await cluster.possible.firstOf(scenario.variants));
       if (schedule) possible.push({ ...scenario, variants: [schedule] });
     }
@@ -97,16 +99,17 @@ export class RunDrawer {
     const plain = target.plain(seed);
     const workload = target.workloads.find((each) => each.name === prefers) ?? target.workloadOf(plain);
     // A smaller cluster may tolerate no traitor.
-    const nodes = needs.includes('twins')
+    const few = needs.includes('twins')
       ? plain.nodes
       : Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
+    const nodes = (name === EVEN_SPLIT.name && evenSizeOf(target)) || few;
     return this.firstPossible(seed, {
       table: tableOf(variants, name),
       outline: { nodes, workload, isAlone },
     });
   }
 
-  /** A run with one episode for each of these standard scenarios. The last audit always has a crash. */
+  /** A run with one episode for each of these standard scenarios, on the first one's cluster. The last audit always has a crash. */
   async drawScenarios(scenarios: readonly StandardScenario[], seed: number): Promise<RunWithEpisodes> {
     const possible = await this.possible();
     const first = await (scenarios[0] ? this.drawScenario(scenarios[0], seed) : this.firstPossible(seed));

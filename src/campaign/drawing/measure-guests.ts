@@ -47,6 +47,8 @@ export interface GuestMeasurement {
 export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {
   const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
   const measuring = {
+    // The cluster may not start in another size.
+    nodes: drawer.target.plain(seed).nodes,
     nemeses: allowsAnyOptions('partition', drawer.target.givenOptions.nemeses) ? [leaderLoss(pace)] : [],
     timeLimitMs: 20_000 / haste,
     rate: 25 * haste,

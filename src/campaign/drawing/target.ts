@@ -56,6 +56,8 @@ export class TargetSystem {
   startCost: number | undefined;
   /** Whether a hunt leads the cluster through elections with the conformance suite and with steps by lot. */
   isSteered = false;
+  /** The sizes in which the cluster has turned out not to start. */
+  readonly unstartedSizes = new Set<number>();
   private groups: (readonly [Workload, ...Workload[]])[] | undefined;
   private areCrashesLimited: boolean | undefined;
 
@@ -205,6 +207,7 @@ export class TargetSystem {
     if (chosen !== undefined) return nodes === chosen ? undefined : `you passed --nodes ${chosen}`;
     if (withTraitors !== undefined && nodes !== this.system.defaultNodes)
       return 'your number of traitors suits one size';
+    if (this.unstartedSizes.has(nodes)) return 'the cluster does not start in that size';
     return whyAdapterForbidsSize(this.system, nodes);
   }
 
@@ -221,7 +224,8 @@ export class TargetSystem {
    * has many runs, and draws another schedule instead.
    */
   nearestSize(nodes: number): number {
-    const { leastNodes = 1, mostNodes = Infinity } = this.system;
-    return clamp({ from: this.scale.takesAnySize ? leastNodes : 1, to: mostNodes }, nodes);
+    const { leastNodes = 1, mostNodes = Infinity, defaultNodes } = this.system;
+    const nearest = clamp({ from: this.scale.takesAnySize ? leastNodes : 1, to: mostNodes }, nodes);
+    return this.unstartedSizes.has(nearest) ? defaultNodes : nearest;
   }
 }

@@ -3,8 +3,11 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { sumOfChangeReach } from '../../results/store/change.js';
 import { withChosenOnly } from '../drawing/chosen-nemeses.js';
 import { CONFORMANCE } from '../drawing/scenario-table.js';
+import { sparseRun } from '../drawing/sparse-run.js';
 import { type PreviewRun, proposeOneRun, type WorkUnit } from '../loop/strategy.js';
 import type { RunRequest } from '../runs/run-request.js';
+import type { RunSummary } from '../runs/run-summary.js';
+import { noteUnstartedSize } from '../runs/unstarted-size.js';
 import type { HuntedCluster } from './clusters/cluster.js';
 import { FailureAvoidance } from './memory/avoidance.js';
 import { EpisodeLedger } from './memory/episode-ledger.js';
@@ -20,6 +23,9 @@ import { sourcesOf } from './sources/index.js';
 
 /** The search gives up if the cluster fails to start in this many runs from the beginning. Later runs would fail too. */
 const MOST_FAILED_STARTS = 3;
+
+/** Enough to see whether a cluster serves at all. */
+const BRIEF_LOAD = { timeLimitMs: 2000, rate: 10 } as const;
 
 interface PlannerOptions {
   /** Sources of the campaign's own. Only the runs that measure the cluster come before theirs. Default: none. */
@@ -139,11 +145,31 @@ export class Planner {
   /** A required run is made whole, even if the search has given up, and the sources of drawn runs learn nothing from it. */
   private requiredUnit(required: Requirement): WorkUnit {
     return {
-      propose: proposeOneRun(() => this.firstOf((source) => source.meet?.(required))),
+      propose: proposeOneRun(async () => {
+        const request = await this.firstOf((source) => source.meet?.(required));
+        return request && this.withUsualCluster(request);
+      }),
       learn: ([run]) => {
-        if (run) for (const source of this.sources) source.learnRequired?.(required, run);
+        if (!run) return;
+        this.learnSize(run);
+        for (const source of this.sources) source.learnRequired?.(required, run);
       },
     };
+  }
+
+  /** Adds what a run needs to tell whether its cluster cannot start in a size that the user did not choose. */
+  private withUsualCluster(request: RunRequest): RunRequest {
+    const { target, hasClients } = this.search.drawer;
+    const { nodes, seed, recoveryMs, operationTimeoutMs, startTimeoutMs } = request.options;
+    if (!hasClients || nodes === target.plain(seed).nodes) return request;
+    const limits = { recoveryMs, operationTimeoutMs, ...(startTimeoutMs && { startTimeoutMs }) };
+    return { ...request, usualCluster: sparseRun(target, { ...BRIEF_LOAD, ...limits, seed }) };
+  }
+
+  private learnSize(run: RunSummary): void {
+    if (run.doubt?.reason !== 'no-start') return;
+    this.search.drawer.target.unstartedSizes.add(run.options.nodes);
+    noteUnstartedSize(this.search.record.leftOut, run);
   }
 
   private mayGoOn(): boolean {
@@ -173,7 +199,7 @@ export class Planner {
 
   private requestOf({ number }: Turn, { origins: _, isFixed: __, ...plan }: Plan): RunRequest {
     const { state, options, episodes } = this.search;
-    return {
+    return this.withUsualCluster({
       ...{ keeps: 'failed', observes: 'situations', endsEarly: true },
       title: `run ${number}`,
       number,
@@ -183,7 +209,7 @@ export class Planner {
       ...plan,
       // Fitting a run to the budget, or following it up, may change times that the user gave.
       options: withChosenOnly(plan.options, options.nemeses),
-    };
+    });
   }
 
   private async firstOf<Answer>(
@@ -199,6 +225,7 @@ export class Planner {
   private learn(turn: Turn, plan: Plan, made: TurnRuns): void {
     const { state, standard, avoidance, environment, episodes } = this.search;
     const [run] = made;
+    this.learnSize(run);
     this.errorsInARow = run.stoppedBy === 'harness' ? this.errorsInARow + 1 : 0;
     this.hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
     standard.learn(turn.number, plan, run, Math.round(this.earlierMs + environment.budget.spentMs()));

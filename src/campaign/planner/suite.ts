@@ -86,7 +86,8 @@ export class Suite {
 
   /** Those that need a run. */
   open(): ConformanceCase[] {
-    return this.playable.filter(({ name }) => {
+    return this.playable.filter(({ name, nodes }) => {
+      if (this.drawer.target.unstartedSizes.has(nodes)) return false;
       const { result, tries = 0 } = this.rowOf(name);
       return result === 'unplayed' || (result === 'not-reached' && tries < MOST_TRIES);
     });

@@ -39,6 +39,7 @@ import { assessRun, failureOccurrencesIn } from './run-assessment.js';
 import type { RunRequest } from './run-request.js';
 import { type EarlyViolation, isInterrupted, type RunSummary, summaryOfRun } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
+import { blameSize, maySizeBeAtFault } from './unstarted-size.js';
 
 const OBSERVERS = {
   situations: coverageObserver,
@@ -90,6 +91,11 @@ async function performInFull(request: RunRequest, given: RequestEnvironment): Pr
   };
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);
+  const unstarted = maySizeBeAtFault(request, run.record) && (await blameSize(request, given));
+  if (unstarted) {
+    if (run.isStored) deleteResult(given.store, run.record.id);
+    return { ...unstarted, spentMs: stopwatch.read() };
+  }
   for (let full = inFull(run, request, limits); full; full = inFull(run, request, limits)) {
     if (run.isStored) deleteResult(given.store, run.record.id);
     limits = full;
@@ -172,7 +178,8 @@ async function performOnce(
     let isKept = false;
     const tellsAndKeeps = (record: RunRecord): boolean => {
       const reading = assessRun(record, request, signal.aborted);
-      if (reading.isKept && record.verdict === 'invalid') onViolation?.(violationOf(reading.news, reading.failures));
+      if (reading.isKept && record.verdict === 'invalid' && !maySizeBeAtFault(request, record))
+        onViolation?.(violationOf(reading.news, reading.failures));
       isKept ||= reading.isKept;
       return reading.isKept || reading.isExample;
     };

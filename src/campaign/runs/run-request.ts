@@ -12,6 +12,11 @@ export interface RunRequest {
   /** The run's position among the runs of all shards, if the strategy knows it. */
   readonly number?: number | undefined;
   readonly options: RunOptions;
+  /**
+   * A brief run without faults on the user's cluster, if the campaign has chosen another size. The run then does not count
+   * if its cluster cannot start in that size.
+   */
+  readonly usualCluster?: RunOptions | undefined;
   /** Whether it is a second try at the run before it in its turn, and is judged in place of that. Default: false. */
   readonly replaces?: boolean | undefined;
   /**

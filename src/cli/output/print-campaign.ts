@@ -77,6 +77,7 @@ import {
   LITTLE_TESTED,
 } from '../../results/words/describe-result.js';
 import { describeSituations } from '../../results/words/describe-situations.js';
+import { UNTESTED_SIZE } from '../../results/words/describe-sizes.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { caseLines, describeSuite } from '../../results/words/describe-suite.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
@@ -146,9 +147,15 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     record.search && (shard || !isDefaultResultsFolder(results)) ? ` --results ${pathArgument(results)}` : '';
   // Test commands often come without an adapter, so their user does not know that it lacks something.
   const isNews = (text: string) => record.hunt?.commands !== undefined && text.includes('`status`');
+  const isOfSize = (text: string) => text.startsWith(UNTESTED_SIZE);
   const untested = record.leftOut.filter(
     (text) =>
-      verbose || namesWayToTest(text) || isOfferAdvice(text) || isNews(text) || text.startsWith(LEFT_OUT_SCENARIO),
+      verbose ||
+      namesWayToTest(text) ||
+      isOfferAdvice(text) ||
+      isNews(text) ||
+      text.startsWith(LEFT_OUT_SCENARIO) ||
+      isOfSize(text),
   );
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
@@ -214,12 +221,13 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
           changes,
           ...wrap(describeAllNights(record) ?? '', COLUMNS).split('\n'),
-          ...changedCode.flatMap((line) => wrap(line, COLUMNS).split('\n')),
+          ...texts([...changedCode, ...ownPlugins]).flatMap((line) => wrap(line, COLUMNS).split('\n')),
         ]),
         urgent: texts([
           stopped,
           describeChangedProgram(record.hunt?.changedAfter),
           describeUnplayedScenarios(record),
+          ...untested.filter(isOfSize).map((text) => `Not tested: ${text}`),
           describeMemoryWarning(record),
           !isResult && !isHunt && isEvidenceNews(record) && evidence?.summary,
           evidence?.wayOut,
@@ -232,9 +240,8 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           ...knownLines,
           ...describeSituations(record, false),
           describeLimits(record),
-          ...ownPlugins,
         ]),
-        untested,
+        untested: untested.filter((text) => !isOfSize(text)),
         closing: texts([
           review,
           ...pages,
@@ -261,6 +268,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           bugs && describeUnexplained(bugs),
           changedCode[0],
           describeKnownRuns(record),
+          ...ownPlugins,
         ]),
         notes: texts([
           existsSync(offer) && unnamedLine(record, told),
@@ -271,7 +279,6 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           describeAvoided(record),
           describeGivenUp(record),
           usersPlugins,
-          ...ownPlugins,
         ]),
         commands: texts([
           review,

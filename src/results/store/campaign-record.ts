@@ -47,9 +47,9 @@ const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
 
 /**
  * Why a campaign counts a run as unknown. `excused`: its service was slow, but the load may have exceeded what the
- * system is made for.
+ * system is made for. `no-start`: the campaign chose a size in which the cluster does not start.
  */
-export const UNKNOWN_REASONS = [...DOUBT_REASONS, 'excused'] as const;
+export const UNKNOWN_REASONS = [...DOUBT_REASONS, 'excused', 'no-start'] as const;
 
 const unknownReasonSchema = z.object({
   reason: z.enum(UNKNOWN_REASONS),

@@ -29,6 +29,7 @@ export const UNKNOWN_POLICIES: Readonly<Record<UnknownReason['reason'], Unknown>
     isRepeated: 'in-real-time',
   },
   'thin-evidence': { words: 'with too little evidence', isTolerated: true, isRepeated: 'always' },
+  'no-start': { words: 'in a size of cluster that does not start', isTolerated: true },
   excused: { words: 'with slow service under a heavy load', isTolerated: true },
 };
 

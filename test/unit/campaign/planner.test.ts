@@ -86,8 +86,8 @@ describe('the planner', () => {
   it("gives a user's scenario the first episode after a server's opening, with all its repetitions", async () => {
     const steps = repeated(2, inOrder([kill({ target: 'one', victim: '3' })]));
     const own = withScenario(defineScenario({ name: 'mine', steps }), withImaginaryServers(catalogue));
-    const { record, made } = await hunted(ETCD, own, 3);
-    const first = made[2]?.nemeses.filter(({ options }) => options.episode === '1' && options.victim === '3');
+    const { record, made } = await hunted(ETCD, own, 4);
+    const first = made[3]?.nemeses.filter(({ options }) => options.episode === '1' && options.victim === '3');
     expect(first).toHaveLength(2);
     expect(record.search?.ownScenarios).toEqual({ mine: 1 });
   });

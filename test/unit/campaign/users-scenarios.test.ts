@@ -121,11 +121,11 @@ describe('a hunt', () => {
     expect(runs.some(isMarked)).toBe(true);
   });
 
-  it("of a server plays the user's scenario in its third run", async () => {
+  it("of a server plays the user's scenario in its fourth run", async () => {
     const runs: RunOptions[] = [];
     const environment = await recording(withImaginaryServers(await loaded(MARKED)), runs);
-    const { record } = await hunt(ETCD, { ...environment, runs: 3 });
-    expect(runs.map(isMarked)).toEqual([false, false, true]);
+    const { record } = await hunt(ETCD, { ...environment, runs: 4 });
+    expect(runs.map(isMarked)).toEqual([false, false, false, true]);
     expect(record.search?.ownScenarios).toEqual({ mine: 1 });
   });
 });

@@ -2,9 +2,15 @@ import type { ClusterTrait } from '../../../core/contracts/scenario.js';
 import { countEpisodes } from '../../../results/store/run-record.js';
 import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import type { HuntState, StandardScenariosState } from '../../../results/store/strategy-states.js';
-import { ALL_STANDARD_SCENARIOS, STANDARD_SCENARIOS, type StandardScenario } from '../../../scenarios/standard.js';
+import {
+  ALL_STANDARD_SCENARIOS,
+  EVEN_SPLIT,
+  STANDARD_SCENARIOS,
+  type StandardScenario,
+} from '../../../scenarios/standard.js';
 import { pausesThreads } from '../../drawing/audits.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
+import { evenSizeOf } from '../../drawing/even-size.js';
 import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
 import type { Plan } from '../source.js';
 import type { Remembered } from './remembered.js';
@@ -27,18 +33,26 @@ export class PlayedScenarios {
     private isJustResumed: boolean,
     private readonly remembered: Remembered,
   ) {
-    if (state && !remembered.isEmpty) state.earlier ??= state.unplayed.filter((name) => remembered.hasPlayed(name));
+    // Other turns seldom split an even cluster, so each new build begins with that.
+    const isEarlier = (name: string) =>
+      name === EVEN_SPLIT.name ? remembered.hasPlayedOnThisBuild(name) : remembered.hasPlayed(name);
+    // The campaign lists a forbidden size as not tested, with the reason.
+    if (!evenSizeOf(drawer.target)) this.forget([EVEN_SPLIT.name]);
+    if (state && !remembered.isEmpty) state.earlier ??= state.unplayed.filter(isEarlier);
     // Other hunts draw such faults often enough.
     if (!drawer.target.givenOptions.episodes) this.forgetThoseNeeding('episodes');
   }
 
   /** The hunt has something else in place of the standard scenarios that need this trait, and should not seem to lack them. */
   forgetThoseNeeding(trait: ClusterTrait): void {
+    this.forget(ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes(trait)).map(({ name }) => name));
+  }
+
+  private forget(names: readonly string[]): void {
     const { state } = this;
     if (!state) return;
-    const replaced = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes(trait)).map(({ name }) => name);
-    state.unplayed = state.unplayed.filter((name) => !replaced.includes(name));
-    state.all &&= state.all.filter((name) => !replaced.includes(name));
+    state.unplayed = state.unplayed.filter((name) => !names.includes(name));
+    state.all &&= state.all.filter((name) => !names.includes(name));
   }
 
   /** The standard scenarios that the cluster can have. */
@@ -97,6 +111,8 @@ export class PlayedScenarios {
       this.state.interrupted = [...(this.state.interrupted ?? []), ...scenarios.flatMap((name) => name ?? [])];
     if (stoppedBy === 'harness') this.giveUp(scenarios);
     if (!this.state || stoppedBy) return;
+    if (run.doubt?.reason === 'no-start' && scenarios.includes(EVEN_SPLIT.name))
+      this.state.impossible = [...new Set([...this.state.impossible, EVEN_SPLIT.name])];
     const begun = scenarios.slice(0, countEpisodes(options) || 1);
     // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
     const played = ALL_STANDARD_SCENARIOS.filter(

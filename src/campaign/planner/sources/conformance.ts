@@ -117,16 +117,18 @@ export class ConformanceRuns implements Source {
 }
 
 /** Draws the steps of such cases by lot. The sizes of cluster take turns. */
-export function stepsByLot({ suite, episodes }: Search): Source | undefined {
+export function stepsByLot({ suite, episodes, drawer }: Search): Source | undefined {
   if (!suite) return undefined;
   // The start of a server is costly.
   const scripts = episodes ? 2 : 1;
   return {
     isOrdered: true,
     offers: async () =>
-      (suite.hasLot ? suite.lotSizes : []).map((nodes) => ({
-        parts: [`${nodes} nodes by lot`],
-        plan: async ({ seed }) => ({ options: await suite.runByLot(nodes, scripts, seed), isFixed: true }),
-      })),
+      (suite.hasLot ? suite.lotSizes : [])
+        .filter((nodes) => !drawer.target.unstartedSizes.has(nodes))
+        .map((nodes) => ({
+          parts: [`${nodes} nodes by lot`],
+          plan: async ({ seed }) => ({ options: await suite.runByLot(nodes, scripts, seed), isFixed: true }),
+        })),
   };
 }

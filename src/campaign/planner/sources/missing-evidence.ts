@@ -4,7 +4,7 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findPlugin } from '../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../run/plan/unsupported-faults.js';
-import { CUT_OFF_LEADER, KILL_OF_ALL, type StandardScenario } from '../../../scenarios/standard.js';
+import { CUT_OFF_LEADER, EVEN_SPLIT, KILL_OF_ALL, type StandardScenario } from '../../../scenarios/standard.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import type { Search } from '../search.js';
 import { planOf, type Source } from '../source.js';
@@ -85,8 +85,10 @@ export async function runsForMissingEvidence(
     }),
     ...lack.nemeses.map((name) => episodeWith({ name, options: {} }, false)),
   ];
+  const unplayed = possible.filter(({ name }) => lack.scenarios.includes(name));
+  const splits = unplayed.filter(({ name }) => name === EVEN_SPLIT.name);
   const faults = [
-    ...possible.filter(({ name }) => lack.scenarios.includes(name)),
+    ...unplayed.filter((each) => !splits.includes(each)),
     ...new Map(episodes.map((each) => [each.name, each])).values(),
   ];
   const runs = Math.ceil(faults.length / mostEpisodes);
@@ -96,6 +98,7 @@ export async function runsForMissingEvidence(
       label: 'each kind of fault',
       scenarios: faults.filter((_, index) => index % runs === run),
     })),
+    ...splits.map((scenario) => ({ label: scenario.name, scenarios: [scenario] })),
     ...lack.workloads.map((name) => ({
       label: `workload ${name}`,
       scenarios: (usual.length > 0 ? usual : possible.slice(0, 1)).map((each) => ({

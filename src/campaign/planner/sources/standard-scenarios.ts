@@ -1,7 +1,7 @@
 import { hash32 } from '../../../core/kernel/hash.js';
 import { episodeNumbers, episodeOf, type RunOptions } from '../../../results/store/run-record.js';
 import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
-import { type StandardScenario, TWINNED_LEADER } from '../../../scenarios/standard.js';
+import { EVEN_SPLIT, type StandardScenario, TWINNED_LEADER } from '../../../scenarios/standard.js';
 import type { RunWithEpisodes } from '../../drawing/draw-episodes.js';
 import { withFewRounds } from '../../drawing/draw-steps.js';
 import { firstRun, IN_FIRST_RUN } from '../../drawing/first-run.js';
@@ -33,9 +33,11 @@ export class StandardScenarios implements Source {
       return opening.filter(isDue).map((scenario) => this.offerOf([scenario]));
     }
     const first: Offer = { plan: (turn) => this.firstRun(turn) };
-    const later = this.offerOf(opening.filter(({ name }) => ![TWINNED_LEADER.name, ...IN_FIRST_RUN].includes(name)));
-    if (episodes.measuring === 1) return [first, later];
-    return [this.twins(0), first, this.twins(1), later, this.twins(2), this.twins(3)];
+    const apart = [TWINNED_LEADER.name, EVEN_SPLIT.name, ...IN_FIRST_RUN];
+    const later = this.offerOf(opening.filter(({ name }) => !apart.includes(name)));
+    const split = opening.filter(({ name }) => name === EVEN_SPLIT.name).map((scenario) => this.offerOf([scenario]));
+    if (episodes.measuring === 1) return [first, later, ...split];
+    return [this.twins(0), first, this.twins(1), later, this.twins(2), this.twins(3), ...split];
   }
 
   async offers(): Promise<Offer[]> {
@@ -44,7 +46,12 @@ export class StandardScenarios implements Source {
     if (!episodes) return earlier.map((scenario) => this.offerOf([scenario]));
     return earlier
       .filter(({ name }) => name !== TWINNED_LEADER.name)
-      .map(({ name, variants: [steps = []] }) => ({ name, steps: withFewRounds(steps) }));
+      .map((scenario) => {
+        const { name, variants } = scenario;
+        return name === EVEN_SPLIT.name
+          ? { name, ...this.offerOf([scenario]) }
+          : { name, steps: withFewRounds(variants[0] ?? []) };
+      });
   }
 
   async followUp(next: number): Promise<FollowUp | undefined> {
@@ -52,7 +59,10 @@ export class StandardScenarios implements Source {
     const names = standard.takePostponed();
     if (names.length > 0)
       this.postponed.push(...(await standard.possible()).filter(({ name }) => names.includes(name)));
-    const due = this.postponed.splice(0, episodes ? Infinity : 1);
+    // The even split shares its cluster with no other scenario.
+    const split = this.postponed.findIndex(({ name }) => name === EVEN_SPLIT.name);
+    const due =
+      episodes && split >= 0 ? this.postponed.splice(split, 1) : this.postponed.splice(0, episodes ? Infinity : 1);
     if (due.length === 0) return undefined;
     const seed = hash32(due.map(({ name }) => name).join(), options.seed);
     const plan = await this.planOf(due, { number: next, seed });

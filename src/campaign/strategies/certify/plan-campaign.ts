@@ -32,6 +32,7 @@ import {
 } from '../../../run/plan/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
+import { untestedEvenSize } from '../../drawing/even-size.js';
 import { unplayableScenarios } from '../../drawing/one-scenario.js';
 import { isBuiltInScenario } from '../../drawing/scenario-table.js';
 import type { RequiredRun } from '../../planner/requirement.js';
@@ -40,6 +41,7 @@ import { stepFor } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import { drawerFor } from './drawn-runs.js';
+import { evenSplitSteps } from './even-split-step.js';
 import type { CertifyOptions } from './options.js';
 import { backendForVariedRuns, REQUIRED_EVIDENCE, variedRunCountOf } from './profiles.js';
 import { planRandomizedRuns, type RandomizedPlan, type RandomizedRun } from './randomized-runs.js';
@@ -137,6 +139,8 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     for (const step of own) validateRunOptions(system, systemOptions, step.options, traits);
     // Episodes take the place of the matrix and of the varied runs.
     steps.push(...(gathers ? special.map((step) => withRateCap(RATE_BESIDE_EPISODES, step, options)) : own));
+    // Among episodes, it is a standard scenario.
+    if (!gathers) steps.push(...(await evenSplitSteps(place)));
     // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
     // failed.
     if (own[0] && (chosen || name === backendForVariedRuns(options.backends))) await planRun(own[0].options, catalogue);
@@ -151,6 +155,7 @@ export async function planCampaign(given: CertifyOptions, all: Catalogue): Promi
     : await planRandomizedRuns(options, catalogue);
   leftOut.push(...randomized.leftOut, ...impossible);
   leftOut.push(...untestedWithoutOffers(system, offered));
+  leftOut.push(...untestedEvenSize(drawerFor(options, options.backends[0] as string, catalogue).target));
   if (mostFaulty !== undefined)
     leftOut.push(describeFaultyLimit(mostFaulty, toleranceOf(system, systemOptions, nodes)?.durable));
   // The promise needs evidence, even if no backend can give any.

@@ -151,7 +151,8 @@ function scriptedCluster({ abilities, catalogue }: SystemOnBackend, hasNoSuccess
   };
 }
 
-function drawSteps(steps: Steps, tempo: number, random: Random, calmMs = 0): Faults {
+/** The faults of a run that plays these steps, at this multiple of their times. */
+export function drawSteps(steps: Steps, tempo: number, random: Random, calmMs = 0): Faults {
   const drawn = steps.map((step) => drawNemesis(step, random, { tempo }));
   const sumMs = drawn.reduce((sum, { durationMs, intervalMs }) => sum + durationMs + intervalMs, calmMs);
   return {

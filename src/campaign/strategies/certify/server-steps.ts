@@ -80,13 +80,14 @@ export function userOverridesIn(options: CertifyOptions, catalogue: Catalogue): 
   };
 }
 
-function simulatedStep(place: SystemOnBackend, run: PlannedRun): RequiredRun {
+/** A run whose faults need no calibration. */
+export function simulatedStep(place: SystemOnBackend, run: PlannedRun): RequiredRun {
   const step = stepFor(place, run);
   return { ...step, options: withSufficientTimeLimit(step.options, place.catalogue) };
 }
 
 /** A run on servers, whose faults, limits and rate follow from their calibration. */
-function pacedStep(place: SystemOnBackend, run: ServerRun): RequiredRun {
+export function pacedStep(place: SystemOnBackend, run: ServerRun): RequiredRun {
   const { options: given, catalogue } = place;
   const step = stepFor(place, { ...run, nemeses: [], timeLimitMs: 0 });
   const base = step.options;

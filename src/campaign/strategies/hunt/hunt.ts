@@ -13,6 +13,7 @@ import { beginNight } from '../../bugs/recall.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
+import { untestedEvenSize } from '../../drawing/even-size.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
 import { unplayableScenarios } from '../../drawing/one-scenario.js';
 import { CONFORMANCE, LOT_SOURCE } from '../../drawing/scenario-table.js';
@@ -92,7 +93,7 @@ export async function hunt(
   if (list) unwanted.push(`other faults (left out by --${ownFlagName('nemesis', system)} ${list})`);
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS_NAME})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
-  else unwanted.push(...untestedWithoutOffers(system, drawer.target.workloads));
+  else unwanted.push(...untestedWithoutOffers(system, drawer.target.workloads), ...untestedEvenSize(drawer.target));
   const leftOut = [
     ...new Set([...(frame.leftOut ?? []), ...unwanted, ...unplayable, ...(await excludedFaultsOf(drawer.target))]),
   ];

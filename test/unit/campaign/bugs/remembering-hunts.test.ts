@@ -171,7 +171,7 @@ describe('nights of a server', () => {
     const project = await Project.of(ETCD);
     const waiting = standardIn((await project.night({ runs: 1 })).record, 'waiting');
     expect(waiting.length).toBeGreaterThan(5);
-    expect(standardIn((await project.night({ runs: 2 })).record)).toEqual(expect.arrayContaining(waiting));
+    expect(standardIn((await project.night({ runs: 3 })).record)).toEqual(expect.arrayContaining(waiting));
   });
 
   it('have one line for all nights, whose count grows', () => {
@@ -183,7 +183,7 @@ describe('nights of a server', () => {
     expect(tried.at(-1)).toBe(played.size);
     expect(renderSummary((nights[7] as Night).record)).toMatch(
       new RegExp(
-        `All 8 nights: ${played.size} of \\d+ scenarios tried\\. The other scenarios need about \\d+ CPU minutes\\.`,
+        `All 8 nights: ${played.size} of \\d+ scenarios tried\\. The other scenarios need about \\d+ minutes of runs\\.`,
       ),
     );
   });
@@ -246,7 +246,7 @@ describe('nights of a server', () => {
     const { runs } = await project.night({ runs: 1, observed: { warned } });
     const { id } = episodeIn(runs[0] as RunOptions, 2);
     expect(project.memory.episodes).toMatchObject([{ id, lead: 'error: lost a page' }]);
-    const { record } = await project.night({ runs: 3 });
+    const { record } = await project.night({ runs: 4 });
     expect(record.sources?.bySource['open-leads']?.episodes).toBe(1);
     expect(project.memory.episodes.filter(({ lead }) => lead)).toEqual([]);
   });
@@ -286,7 +286,7 @@ describe('nights of a server', () => {
     const project = await Project.of(ETCD);
     await project.night({ runs: 2, flags: { posixDisk: true } });
     expect(project.memory.episodes).toHaveLength(1);
-    const { record } = await project.night({ runs: 2 });
+    const { record } = await project.night({ runs: 3 });
     expect(record.hunt?.night?.memory?.episodes).toEqual([]);
     expect(standardIn(record)).toEqual(standardIn(first().record));
   });

@@ -148,6 +148,14 @@ describe("a hunt without flags uses the user's plugins", () => {
     expect(lines).toMatch(/^Your nemeses: mine in [1-3] of \d+ runs\.$/m);
   });
 
+  it('and says so also on a last screen that has no room for all its notes', async () => {
+    const campaign = await hunted(RAFT, { catalogue: withWorkloads, runs: 16 });
+    const leftOut = Array.from({ length: 30 }, (_, index) => `fault ${index} (pass --fault-${index})`);
+    const lines = linesOf({ ...campaign, record: { ...campaign.record, properties: [], leftOut } }).join('\n');
+    expect(lines).toMatch(/^… and \d+ more/m);
+    expect(lines).toMatch(/^Your workloads: ours in .*^Your nemeses: mine in /ms);
+  });
+
   it('in the first runs of a simulated server too', async () => {
     const etcd = { ...RAFT, system: 'etcd', backend: 'sim' };
     const { runs, used } = await hunted(etcd, { catalogue: withWorkloads, runs: 12 });

@@ -142,8 +142,8 @@ describe('the sources of episodes', () => {
   });
 
   it.each([1, 2, 3])('begin the actions of operators with a rolling restart, and name it (seed %i)', async (seed) => {
-    const { runs, bySource } = await hunted({ runs: 3, options: { ...onlySource('operator-actions'), seed } });
-    expect(runs[2]?.nemeses[0]?.options).toMatchObject({ rolling: 'true', episode: '1' });
+    const { runs, bySource } = await hunted({ runs: 4, options: { ...onlySource('operator-actions'), seed } });
+    expect(runs[3]?.nemeses[0]?.options).toMatchObject({ rolling: 'true', episode: '1' });
     expect(bySource['operator-actions']?.scenarios).toContain('a rolling restart');
   });
 

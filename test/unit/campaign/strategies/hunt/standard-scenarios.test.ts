@@ -8,13 +8,15 @@ import type { FaultKind } from '../../../../../src/core/ports/faults.js';
 import { countEpisodes, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
-import { STANDARD_SCENARIOS } from '../../../../../src/scenarios/standard.js';
+import { EVEN_SPLIT, STANDARD_SCENARIOS } from '../../../../../src/scenarios/standard.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('.');
 const SERVERS = withImaginaryServers(catalogue);
 const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
+
+const ON_THREE_NODES = STANDARD_SCENARIOS.filter((each) => each !== EVEN_SPLIT);
 
 const KINDS = [...new Set(STANDARD_SCENARIOS.flatMap(({ confirmedBy }) => confirmedBy))];
 
@@ -57,14 +59,14 @@ it('a hunt plays the standard scenarios first, in the same order for every seed,
       /^Tested: 1,200 operations and 96 confirmed faults \(12 cut, 12 delay, .*, 12 remove-member\)\.$/,
     ),
     expect.stringMatching(
-      /^Standard fault scenarios that did not run: thread pauses \(not possible here\)\. All other scenarios ran by run 11, after \d/,
+      /^Standard fault scenarios that did not run: thread pauses \(not possible here\)\. All other scenarios ran by run 12, after \d/,
     ),
   ]);
 });
 
 it('a hunt names the standard scenarios that it did not reach, was told to leave out, or lost to its budget', async () => {
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
-  const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
+  const { lines } = await hunted({ without: ['kill'] }, { runs: 10 }, cutOff);
   expect(lines[1]).toBe(
     'Standard fault scenarios that did not run: a cut-off leader, failed writes (the hunt ended first); a kill of all nodes, thread pauses (left out by --without, or not supported).',
   );
@@ -90,7 +92,7 @@ it('a server gets each standard scenario once and briefly in two runs, and the h
   expect(record.hunt?.classics?.completed?.wallMs).toBeLessThanOrEqual(record.wallMs);
   const opening = requests.slice(0, 2).map(({ options }) => options);
   // The leader is cut off twice, to measure the election, once under reads alone, and once for long.
-  expect(opening.reduce((sum, run) => sum + countEpisodes(run), 0)).toBe(STANDARD_SCENARIOS.length + 3);
+  expect(opening.reduce((sum, run) => sum + countEpisodes(run), 0)).toBe(ON_THREE_NODES.length + 3);
 });
 
 it.each([
@@ -119,7 +121,7 @@ it('a run that avoids a known failure counts its other standard scenarios as pla
 
 it.each([
   ['a server', ETCD, { catalogue: SERVERS, runs: 2 }],
-  ['a reference', {}, { runs: 11 }],
+  ['a reference', {}, { runs: 12 }],
 ])('a resumed hunt of %s plays the standard scenarios that were left over', async (_, options, more) => {
   const cutOff = ({ number }: RunRequest) => (number === more.runs ? { stoppedBy: 'budget' as const } : {});
   const { record: earlier } = await hunted(options, more, cutOff);
