@@ -20,7 +20,7 @@ describe('a certificate of 0b95538', () => {
     const { folder } = await storedCampaign();
     const { exitCode, stdout } = await quickAssay(folder, ['verify', 'latest']);
     expect(stdout).toMatch(
-      /^valid: The files that the certificate covers are unchanged, but the folder also has other files\./,
+      /^valid: The issuer is not verified\. The certificate matches the files that it covers, but the folder also has other files\./,
     );
     expect(stdout).toContain('no hash of campaign.html, junit.xml and the report.html of 2 runs');
     expect(stdout).toContain('2 histories checked again');

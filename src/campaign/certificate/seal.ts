@@ -28,7 +28,7 @@ export interface CheckedCertificate {
   readonly certificate: Certificate;
   /** What is wrong with the certificate itself, each in a sentence. */
   readonly changes: readonly string[];
-  /** The key that signed the certificate. Undefined if there is no signature, or if it does not verify. */
+  /** The key that signed the certificate. Undefined if there is no signature, if it does not verify, or if the certificate was changed. */
   readonly signer: KeyObject | undefined;
 }
 
@@ -50,7 +50,7 @@ export function openSeal(file: string, bytes: Buffer): CheckedCertificate {
   const signer = signature && tryOrUndefined(() => parsePublicLine(signature.publicKey));
   const signed = signature && signer && verify(null, signedText(digest), signer, Buffer.from(signature.value, 'hex'));
   if (signature && !signed) changes.push('The signature does not match this certificate and the key in it.');
-  return { certificate: document, changes, signer: signed ? signer : undefined };
+  return { certificate: document, changes, signer: changes.length === 0 ? signer : undefined };
 }
 
 function parse(file: string, bytes: Buffer): Certificate {

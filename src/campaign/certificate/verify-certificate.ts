@@ -27,6 +27,8 @@ export type VerifyDepth = 'seal' | 'files' | 'histories' | 'replay';
 export interface Verification extends VerificationFindings {
   /** `invalid`: something was changed. `unknown`: something could not be checked. `valid`: all is as certified. */
   readonly intact: Verdict;
+  /** Whether the given public key has signed the certificate as it is now. If not, anyone could have written it. */
+  readonly isIssuerVerified: boolean;
   readonly certificate: Certificate;
   /** Ids of the runs that were not judged again, because the catalogue lacks one of their plugins. */
   readonly withoutPlugins: readonly string[];
@@ -46,7 +48,11 @@ export async function verifyCertificate(file: string, options: VerifyOptions): P
   const remarks = new VerificationFindings();
   remarks.changes.push(...ofSeal);
   checkSigner(certificate, signer, options.publicKey, remarks);
+  const isGenuine = remarks.changes.length === 0;
   checkPages(certificate, folder, remarks);
+  const isIssuerVerified = options.publicKey !== undefined && remarks.changes.length === 0;
+  if (signer && isIssuerVerified)
+    remarks.proved.unshift(`The owner of the key ${fingerprint(signer)} signed exactly this certificate.`);
   const whole = depth === 'seal' ? [] : await checkFiles(certificate, folder, remarks);
   await checkOneBuild(
     certificate,
@@ -59,7 +65,8 @@ export async function verifyCertificate(file: string, options: VerifyOptions): P
       ? []
       : await checkVerdicts(whole, dirname(folder), { ...options, repeats: depth === 'replay' }, remarks);
   const intact = remarks.changes.length > 0 ? 'invalid' : remarks.unchecked.length > 0 ? 'unknown' : 'valid';
-  return { intact, certificate, ...remarks, withoutPlugins };
+  // It proves nothing that results match a forged certificate.
+  return { intact, isIssuerVerified, certificate, ...remarks, proved: isGenuine ? remarks.proved : [], withoutPlugins };
 }
 
 /** Size limit for `certificate.json`. It is enough for 50,000 runs. */
@@ -87,15 +94,13 @@ function checkSigner(
   certificate: Certificate,
   signer: KeyObject | undefined,
   expected: KeyObject | undefined,
-  { changes, leftOut, proved }: VerificationFindings,
+  { changes, leftOut }: VerificationFindings,
 ): void {
   if (expected !== undefined) {
     if (certificate.signature === undefined) {
       changes.push(`The certificate is not signed, but ${fingerprint(expected)} should have signed it.`);
     } else if (signer && !signer.equals(expected)) {
       changes.push(`${fingerprint(signer)} signed the certificate, not the expected ${fingerprint(expected)}.`);
-    } else if (signer) {
-      proved.push(`The owner of the key ${fingerprint(signer)} signed exactly this certificate.`);
     }
   } else if (signer) {
     leftOut.push(

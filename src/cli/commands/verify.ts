@@ -32,14 +32,24 @@ import type { Session } from '../session.js';
 
 const DEPTHS: readonly VerifyDepth[] = ['seal', 'files', 'histories', 'replay'];
 
+/** Without a trusted key, a forger may have rewritten the certificate too. So nothing is called unchanged. */
 const HEADLINES = {
-  valid: 'The certificate and its results are unchanged.',
-  invalid: 'The certificate does not match, or something was changed after it was written:',
-  unknown: 'No change was found, but not everything could be confirmed.',
+  verified: {
+    whole: 'The certificate and its results are unchanged.',
+    seal: 'The certificate is unchanged. The results were not checked.',
+    covered: 'The files that the certificate covers are unchanged, but the folder also has other files.',
+    unknown: 'No change was found, but not everything could be confirmed.',
+  },
+  unverified: {
+    whole: 'The issuer is not verified. The certificate and its results match each other.',
+    seal: 'The issuer is not verified. The certificate matches its own digest. The results were not checked.',
+    covered:
+      'The issuer is not verified. The certificate matches the files that it covers, but the folder also has other files.',
+    unknown: 'The issuer is not verified. No mismatch was found, but not everything could be confirmed.',
+  },
 } as const;
 
-const SEAL_ONLY = 'The certificate is unchanged. The results were not checked.';
-const COVERED_ONLY = 'The files that the certificate covers are unchanged, but the folder also has other files.';
+const CHANGED = 'The certificate does not match, or something was changed after it was written:';
 
 /** How many sentences of one kind the terminal shows at most. */
 const MAX_SENTENCES = 12;
@@ -133,8 +143,9 @@ function certificateFile(name: string, store: ResultsStore, session: Session): s
 
 function printVerification(verification: Verification, depth: VerifyDepth, session: Session): void {
   const { intact, certificate, changes, unchecked, uncovered, leftOut, proved } = verification;
-  const ofValid = uncovered.length > 0 ? COVERED_ONLY : HEADLINES.valid;
-  const headline = intact === 'valid' ? (depth === 'seal' ? SEAL_ONLY : ofValid) : HEADLINES[intact];
+  const headlines = HEADLINES[verification.isIssuerVerified ? 'verified' : 'unverified'];
+  const extent = depth === 'seal' ? 'seal' : uncovered.length > 0 ? 'covered' : 'whole';
+  const headline = intact === 'invalid' ? CHANGED : headlines[intact === 'valid' ? extent : intact];
   session.print(`${colours.bold(verdictWord(intact))}: ${headline}`);
   const list = (sign: string, sentences: readonly string[]): void => {
     for (const sentence of sentences.slice(0, MAX_SENTENCES)) session.print(`  ${sign} ${sentence}`);

@@ -86,6 +86,20 @@ it('a certificate shows every change of a byte in the options, histories, verdic
   expect((await verify({ depth: 'seal', publicKey: undefined })).changes).toHaveLength(2);
   writeFileSync(file, certificateText(untouched.certificate));
 
+  // The signature of the original vouches for no edited certificate, and for no edited page.
+  expect(untouched.proved[0]).toContain('signed exactly this certificate');
+  writeFileSync(file, certificateText({ ...untouched.certificate, statement: 'All is well.' }));
+  expect(await verify({ depth: 'files' })).toMatchObject({ intact: 'invalid', isIssuerVerified: false, proved: [] });
+  expect((await verify({ depth: 'seal', publicKey: undefined })).leftOut.join()).not.toContain('is signed by');
+  writeFileSync(file, certificateText(untouched.certificate));
+  writeFileSync(text, `${honest}All is well.`);
+  expect((await verify({ depth: 'files' })).proved.join()).not.toContain('signed');
+  writeFileSync(text, honest);
+  expect(await verify({ depth: 'seal', publicKey: undefined })).toMatchObject({
+    intact: 'valid',
+    isIssuerVerified: false,
+  });
+
   // Verification fails with another public key. If no key is given, anyone's signature is accepted.
   const stranger = generateKeyPairSync('ed25519').publicKey;
   expect((await verify({ depth: 'seal', publicKey: stranger })).changes.join()).toMatch(/not the expected SHA256/);
