@@ -1,7 +1,7 @@
 # Copy to .github/workflows/assay.yml. Replace NAME by your system, and BUILD by the command that builds it.
 # BUILD must work on a clean checkout. Join several commands with &&, and add no comment after them.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
-# `--allow-git=root` lets npm 12 install it from a git URL. Only the dependencies in your own package.json may come from git.
+# `--allow-git=all` lets npm 12 install it from a git URL. npm 11.11 and 11.12 fail with the narrower `root`.
 # The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. GitHub drops a cache after seven days without use.
 # For images and programs built for arm64, write `runs-on: ubuntu-24.04-arm`.
 name: Assay
@@ -33,7 +33,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci --allow-git=root
+      - run: npm ci --allow-git=all
       - run: BUILD
       - name: Allow the simulator its user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -66,7 +66,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci --allow-git=root
+      - run: npm ci --allow-git=all
       - run: BUILD
       - name: Allow the simulator its user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -110,7 +110,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci --allow-git=root
+      - run: npm ci --allow-git=all
       - run: BUILD
       - name: Allow the simulator its user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -152,7 +152,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci --allow-git=root
+      - run: npm ci --allow-git=all
       - uses: actions/download-artifact@v8
         with:
           pattern: part-*

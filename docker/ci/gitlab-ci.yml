@@ -1,7 +1,7 @@
 # Copy into .gitlab-ci.yml, and add a schedule. Replace NAME by your system, and BUILD by the command that builds it.
 # BUILD must work on a clean checkout. Join several commands with &&, and add no comment after them.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
-# `--allow-git=root` lets npm 12 install it from a git URL. Only the dependencies in your own package.json may come from git.
+# `--allow-git=all` lets npm 12 install it from a git URL. npm 11.11 and 11.12 fail with the narrower `root`.
 # The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. Several runners need a distributed cache.
 #
 # The simulator needs user namespaces, a /proc of its own and ptrace. A job cannot ask for these, so give the tag `assay` to a
@@ -9,6 +9,17 @@
 #   [runners.docker]
 #     privileged = true
 # `security_opt = ["seccomp=unconfined", "apparmor=unconfined"]` alone leaves /proc masked. On GitLab.com, remove the tag.
+
+# One pipeline for a merge request, with your own jobs and Assay's. Without this, Assay's jobs would start a second one, and only
+# that would decide on the merge. If you have a `workflow`, keep it, and let it allow merge requests and schedules.
+# A job of yours that has `only` or `rules` must allow merge requests too.
+workflow:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+      when: never
+    - when: always
+
 .assay:
   image: node:24
   tags: [assay]
@@ -40,7 +51,7 @@ replay:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   script:
-    - npm ci --allow-git=root
+    - npm ci --allow-git=all
     - BUILD
     # This fails if there is no folder. Run a pipeline once by hand on the main branch, or commit bugs/.
     - npx --no assay replay bugs
@@ -62,7 +73,7 @@ change:
   variables:
     GIT_DEPTH: 0
   script:
-    - npm ci --allow-git=root
+    - npm ci --allow-git=all
     - BUILD
     # Only a pipeline for merged results has the first of these.
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
@@ -84,7 +95,7 @@ hunt:
   extends: .assay
   parallel: 4
   script:
-    - npm ci --allow-git=root
+    - npm ci --allow-git=all
     - BUILD
     # A part's verdict does not fail it: `assay merge` gives the one that counts.
     - npx --no assay hunt NAME --backend sim --bugs bugs --budget 30m --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --results "part-$CI_NODE_INDEX" || [ $? -le 2 ]
@@ -98,7 +109,7 @@ verdict:
   when: always
   resource_group: assay-bugs
   script:
-    - npm ci --allow-git=root
+    - npm ci --allow-git=all
     - before=$(cksum bugs/nights.json 2>&1 || true)
     - npx --no assay merge part-* --bugs bugs || verdict=$?
     - test "$(cksum bugs/nights.json 2>&1)" = "$before" || touch .assay-merged

@@ -92,7 +92,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     const [template] = job.spec.template.spec.containers[0].args;
     const script = template.replace('NAME', 'store').replace('--budget 30m', `--runs 2 ${LIMITS}`);
     const pod = (index: string) =>
-      project.shell(script, { JOB: 'one', VOLUME: '.', PARTS: '2', JOB_COMPLETION_INDEX: index });
+      project.shell(script, { JOB: 'one', VOLUME: '.', PARTS: '2', CORES: '1', JOB_COMPLETION_INDEX: index });
     expect((await pod('0')).exitCode).toBe(0);
     expect(existsSync(join(project.folder, 'bugs'))).toBe(false);
     expect(await pod('1')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('the folder was lost') });

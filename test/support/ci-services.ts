@@ -143,7 +143,7 @@ interface Job {
 
 export class GitLab extends CiService {
   async run(trigger: Trigger): Promise<Pipeline> {
-    const { '.assay': base, ...jobs } = this.template<Record<string, Job>>('gitlab-ci.yml', trigger);
+    const { '.assay': base, workflow: _, ...jobs } = this.template<Record<string, Job>>('gitlab-ci.yml', trigger);
     const pipeline = { isGreen: true, failed: [] as string[], log: '', published: temporaryFolder() };
     const variables = {
       CI_PIPELINE_SOURCE: { night: 'schedule', 'by hand': 'web', request: 'merge_request_event' }[trigger.event],
