@@ -1,7 +1,7 @@
 import { AssayError } from '../core/kernel/errors.js';
 import { isFile, isFolder } from '../core/reading/files.js';
 import { readManifest, showSize } from '../run/archive/manifest.js';
-import { type OpenedArchive, openArchive } from '../run/archive/open-archive.js';
+import { type OpenedArchive, type Opening, openArchive } from '../run/archive/open-archive.js';
 import type { Session } from './session.js';
 
 /**
@@ -13,7 +13,7 @@ export async function loadArchive(
   file: string,
   isTrusted: boolean,
   session: Session,
-  digest?: string,
+  opening: Opening,
 ): Promise<OpenedArchive> {
   if (isFolder(file))
     throw new AssayError(
@@ -37,5 +37,7 @@ export async function loadArchive(
     );
   }
   session.note(`Opening ${file}: ${what}`);
-  return await openArchive(file, manifest, digest);
+  if (opening.secrets !== undefined && !manifest.leftOut?.files.length)
+    session.noteUnused('--secrets', 'no file was left out of the archive');
+  return await openArchive(file, manifest, opening);
 }

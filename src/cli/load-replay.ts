@@ -84,7 +84,10 @@ async function enterArchive(file: string, session: Session, command: Command, di
     throw new AssayError('bad-argument', 'an archive has its own programs, and takes no system options', wayOut);
   }
   const { loadArchive } = await import('./load-archive.js');
-  const archive = await loadArchive(file, command.getOptionValue('trust') === true, session, digest);
+  const archive = await loadArchive(file, command.getOptionValue('trust') === true, session, {
+    expected: digest,
+    secrets: command.getOptionValue('secrets'),
+  });
   session.folder = process.cwd();
   return archive;
 }
@@ -96,7 +99,8 @@ async function archiveOf(
   command: Command,
 ): Promise<OpenedArchive | undefined> {
   if (archive !== undefined) return await enterArchive(archive, session, command, archiveDigest);
-  if (command.getOptionValue('trust')) session.noteUnused('--trust', 'the argument is not an archive');
+  for (const flag of ['trust', 'secrets'])
+    if (command.getOptionValue(flag)) session.noteUnused(`--${flag}`, 'the argument is not an archive');
   return undefined;
 }
 

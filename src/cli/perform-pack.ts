@@ -3,11 +3,12 @@ import { posix } from 'node:path';
 import { count } from '../core/kernel/count.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { shellQuote } from '../core/kernel/quote.js';
+import { INSTALLED } from '../core/secrets/secret-files.js';
 import { ARCHIVE_PARTS } from '../guests/archive/host.js';
-import { folderContains } from '../guests/linux/project.js';
 import { colours } from '../results/report/terminal-colours.js';
 import type { RunRecord } from '../results/store/run-record.js';
-import { showSize } from '../run/archive/manifest.js';
+import { shownFile } from '../run/archive/left-out.js';
+import { type LeftOut, showSize } from '../run/archive/manifest.js';
 import { packRun } from '../run/archive/pack.js';
 import type { PackedFile } from '../run/archive/write-archive.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
@@ -15,20 +16,16 @@ import { optionsToRepeat } from '../run/record/relocated.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
-/** Folders of installed software, whose files are counted. Any other file might be private, and is named. */
-const INSTALLED =
-  /^(.*\/(node_modules\/(@[^/]+\/)?[^/]+|lib\/python[\d.]+)|\/usr\/(lib\w*|share)\/[^/]+|\/usr\/s?bin|\/lib\w*)\//;
-
-/** Packs a run that was just played, and lists what went in. */
+/** Packs a run that was just played, and lists what went in and what was left out. */
 export async function performPack(
   played: RunRecord,
-  file: string,
+  { file, secrets }: { readonly file: string; readonly secrets: readonly string[] | undefined },
   catalogue: Catalogue,
   session: Session,
 ): Promise<void> {
-  const { record, project, files, variables } = await withProgress(session, (signal, view) => {
+  const { record, project, files, variables, leftOut, unmatched } = await withProgress(session, (signal, view) => {
     view.show(`packing ${file}`);
-    return packRun(optionsToRepeat(played), file, { catalogue, signal, repeats: played.cutOff });
+    return packRun(optionsToRepeat(played), file, { catalogue, signal, repeats: played.cutOff, secrets });
   });
   const groups = new Map<string, PackedFile[]>();
   for (const each of files) getOrAdd(groups, groupOf(each, project), () => []).push(each);
@@ -39,6 +36,8 @@ export async function performPack(
   }
   if (variables.length > 0)
     session.print(`The archive contains the values of the images' environment variables: ${variables.join(', ')}`);
+  for (const line of describeLeftOut(leftOut, project)) session.print(line);
+  for (const name of unmatched) session.noteUnused(`--pack-secret ${name}`, 'the run uses no secret of that name');
   if (record.facts.program?.includes('in lock-step'))
     session.print(
       colours.yellow(
@@ -49,12 +48,31 @@ export async function performPack(
     session.print(
       colours.yellow(`The run in the archive had different events from this replay. Its verdict is ${record.verdict}.`),
     );
-  session.print(`On another machine: npx --no assay replay ${shellQuote(posix.basename(file))} --trust`);
+  const variablesToSet = leftOut.variables.map((name) => `${name}=… `).join('');
+  const folder = leftOut.files.some(({ isNeeded }) => isNeeded) ? ' --secrets FOLDER' : '';
+  session.print(
+    `On another machine: ${variablesToSet}npx --no assay replay ${shellQuote(posix.basename(file))} --trust${folder}`,
+  );
 }
 
+/** Installed software is counted by package. Any other file is named. */
 function groupOf({ part, path }: PackedFile, project: string): string {
   if (part === ARCHIVE_PARTS.run) return "the run's options and history";
-  const shown = INSTALLED.exec(path)?.[0] ?? path;
-  if (part !== ARCHIVE_PARTS.machine) return `image ${posix.basename(part).slice(0, 12)}: ${shown}`;
-  return folderContains(project, shown) ? `./${posix.relative(project, shown)}` : shown;
+  return shownFile(part, INSTALLED.exec(path)?.[0] ?? path, project);
+}
+
+function describeLeftOut({ files, variables }: LeftOut, project: string): string[] {
+  const lines = [
+    ...files.map(
+      ({ part, path, kind, isNeeded }) =>
+        `${shownFile(part, path, project)} (${kind}${isNeeded ? '' : '; the replay does not need it'})`,
+    ),
+    ...variables.map((name) => `the variable ${name}`),
+  ];
+  if (lines.length === 0) return [];
+  return [
+    'Left out, because they look like secrets:',
+    ...lines.sort().map((line) => `  ${line}`),
+    'To pack a file or a variable of an image anyway, name it with --pack-secret.',
+  ];
 }

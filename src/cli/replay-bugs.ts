@@ -38,7 +38,7 @@ export async function replayFolder(
   command: Command,
 ): Promise<void> {
   const { news, catalogue } = await play(path, await readBugs(path), session, command);
-  const { pack } = command.opts<{ pack?: string }>();
+  const { pack, packSecret: secrets } = command.opts<{ pack?: string; packSecret?: string[] }>();
   if (pack === undefined) return;
   const { performPack } = await import('./perform-pack.js');
   const shown = news.flatMap(({ name, runId }) => (runId ? { name, runId } : []));
@@ -47,7 +47,7 @@ export async function replayFolder(
     const played = await store.open(runId).readRecord();
     const file = shown.length === 1 && /\.(tar\.gz|tgz)$/.test(pack) ? pack : join(pack, `${name}.tar.gz`);
     if (played.virtualTime)
-      await performPack(played, file, catalogue, session).catch((error: unknown) => session.fail(error));
+      await performPack(played, { file, secrets }, catalogue, session).catch((error: unknown) => session.fail(error));
     else session.note(`${name} gets no archive, because it does not run in the simulator.`);
   }
 }

@@ -1,6 +1,7 @@
 import { AssayError } from '../core/kernel/errors.js';
 import { unusedInputNote } from '../core/kernel/notes.js';
 import { printable } from '../core/kernel/printable.js';
+import { hideSecrets } from '../core/secrets/hide-secrets.js';
 import { colours } from '../results/report/terminal-colours.js';
 import { withoutNpxDownload } from '../results/words/stored-command.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
@@ -119,7 +120,7 @@ export class Session {
     this.printJson({
       error:
         error instanceof AssayError
-          ? { code: error.code, message: withPluginStack(error), wayOut: error.wayOut }
+          ? { code: error.code, message: hideSecrets(withPluginStack(error)), wayOut: error.wayOut }
           : { code: 'defect', message: String(error) },
     });
     this.noteError(error);
@@ -128,7 +129,7 @@ export class Session {
   /** Tells the user what went wrong beside a result. */
   noteError(error: unknown): void {
     if (error instanceof AssayError) {
-      this.note(`${colours.red('error:')} ${withPluginStack(error)}`);
+      this.note(`${colours.red('error:')} ${hideSecrets(withPluginStack(error))}`);
       if (error.wayOut !== undefined) this.note(error.wayOut);
       const pointer = docsHintForError(error.code);
       if (pointer !== undefined) this.note(pointer);

@@ -16,11 +16,13 @@ import { awaitedFunctions, awaitsFunctions } from './faults/aim.js';
 import { recordingTcpWaits } from './faults/tcp-waits.js';
 import { omissionsOf } from './plan/omissions.js';
 import { plannedKinds, upgradesOf } from './plan/plan-run.js';
+import { rememberSecretsOf } from './record/secrets.js';
 import type { RunContext } from './run-context.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
 export async function startCluster(run: RunContext): Promise<Cluster> {
   const { backend, system, systemOptions, options, traits, workload } = run.plan;
+  rememberSecretsOf(system, systemOptions);
   if (!traits.virtualTime) run.livenessLog.measure();
   run.progress.enter('starting');
   run.environment.onUse?.('starts');

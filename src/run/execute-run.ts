@@ -7,6 +7,7 @@ import { checkHistory, conclude } from './judge/conclude.js';
 import { planRun } from './plan/plan-run.js';
 import { playedOptions, recordOf } from './record/record-of.js';
 import { recordedError, unsavedRecord } from './record/recorded-error.js';
+import { recordWithoutSecrets } from './record/secrets.js';
 import { whyNoQuiescence } from './rest/quiescence.js';
 import { RunContext } from './run-context.js';
 import { RunPhases } from './run-phases.js';
@@ -90,7 +91,7 @@ async function store(run: RunContext, found: CheckResult[]): Promise<RunRecord> 
   const checks = (await environment.review?.(found, run.error, played)) ?? found;
   if (run.writeError !== undefined) run.error ??= recordedError(run.writeError);
   const finished = recordOf(run, checks, true);
-  const record = environment.amend?.(finished) ?? finished;
+  const record = recordWithoutSecrets(environment.amend?.(finished) ?? finished);
   environment.onUse?.('assay');
   if (environment.needsReport?.(record) === false) return record;
   run.progress.enter('reporting');

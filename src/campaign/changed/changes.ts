@@ -1,6 +1,8 @@
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { comparePrograms, differsAtAll, type ProgramChange } from '../../core/kernel/program-hash.js';
+import { hideSecretsIn } from '../../core/secrets/hide-secrets.js';
+import { withoutSecrets } from '../../core/secrets/references.js';
 import type { TestedSetup } from '../../results/store/setup.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { withoutProgram } from '../../run/record/setup.js';
@@ -47,8 +49,9 @@ export function optionsMayBeFix(stored: TestedSetup['options'], given: TestedSet
 
 /** The names of the options that differ. A flag gives a text where a campaign may have drawn a number. */
 function changedOptions(before: TestedSetup['options'], now: TestedSetup['options']): string[] {
-  const text = (value: unknown): string => (typeof value === 'object' ? canonicalJson(value) : String(value));
-  return Object.keys({ ...before, ...now }).filter((name) => text(before[name]) !== text(now[name]));
+  const text = (name: string, value: unknown): string =>
+    withoutSecrets(name, typeof value === 'object' ? canonicalJson(value) : String(value));
+  return Object.keys({ ...before, ...now }).filter((name) => text(name, before[name]) !== text(name, now[name]));
 }
 
 /** "Changed since the failure: the option --reads. The program is the same." Undefined if nothing is known. */
@@ -61,9 +64,11 @@ export function describeChanges(changes: SetupChanges | undefined): string | und
 
 function changeOfLaunch({ configuration: before }: TestedSetup, { configuration: now }: TestedSetup): string[] {
   if (!before || !now || before.hash === now.hash) return [];
+  // Older versions stored the secrets.
+  const earlier = hideSecretsIn(before.commandLine);
   const differences = [
-    ...wordsOnlyIn(before.commandLine, now.commandLine, 'without'),
-    ...wordsOnlyIn(now.commandLine, before.commandLine, 'with'),
+    ...wordsOnlyIn(earlier, now.commandLine, 'without'),
+    ...wordsOnlyIn(now.commandLine, earlier, 'with'),
   ];
   return [
     differences.length > 0

@@ -1,6 +1,7 @@
 import { hash53 } from '../../core/kernel/hash.js';
 import { isBase64, isStackLine, readLogLine } from '../../core/kernel/log-lines.js';
 import { wordsOf } from '../../core/ports/function-names.js';
+import { hideSecrets } from '../../core/secrets/hide-secrets.js';
 import { traitsOfOption } from './option-traits.js';
 
 // The names under which signs are counted. Campaigns store them, so a change makes resumed ones see new signs.
@@ -41,7 +42,7 @@ export function signOfLine(line: string): string | undefined {
 
 function readSign(line: string): string | undefined {
   if (isStackLine(line)) return undefined;
-  const { level, message, fields } = readLogLine(line);
+  const { level, message, fields } = readLogLine(hideSecrets(line));
   const errors = fields.flatMap(([name, value]) => (/^err(or)?$/.test(name) && !OF_NETWORK.test(value) ? value : []));
   const names = message === '' ? fields.map(([name]) => name) : [];
   const text = [message, ...names, ...errors]

@@ -8,6 +8,7 @@ import type { NonLinuxHint } from '../../run/debug/non-linux-nodes.js';
 import { type OutcomeMoment, parseStopPoint, type StopPoint } from '../../run/debug/stop-point.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
+import { secretsFlag } from '../flags/secrets-flags.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { loadDebugTarget } from '../load-replay.js';
@@ -76,6 +77,7 @@ export function addDebugCommand(program: Command, session: Session): void {
       machineName,
     )
     .addOption(trustFlag())
+    .addOption(secretsFlag())
     .addOption(resultsFlag())
     .action(async (run: string, command: string[], flags: DebugFlags, own: Command) => {
       refuseConflicts(flags, command);

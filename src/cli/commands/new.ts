@@ -170,7 +170,9 @@ async function newServer(name: string, flags: NewFlags, session: Session): Promi
   const remarks = [
     ...(machines === undefined ? [] : [machines]),
     ...list('Not carried over:', leftOut),
-    ...(ofShell.length > 0 ? [`The adapter may contain your shell's values of ${ofShell.join(', ')}.`] : []),
+    ...(ofShell.length > 0
+      ? [`The adapter reads these variables of your shell each time it is loaded: ${ofShell.join(', ')}.`]
+      : []),
     ...list(
       'Left for you to complete in the adapter:',
       todos.map(({ line, text }) => `line ${line}: ${text}`),

@@ -16,6 +16,7 @@ import { compareReplay, formerHashOf, mayDifferByMachine, OTHER_VIOLATION_MESSAG
 import { concludeReplay } from '../conclude-replay.js';
 import { confirmFixFlag, knownFailuresFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
+import { packSecretFlag, secretsFlag } from '../flags/secrets-flags.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verboseFlag } from '../flags/verbose-flag.js';
@@ -39,6 +40,7 @@ interface ReplayFlags {
   readonly times?: number;
   readonly backend?: string;
   readonly pack?: string;
+  readonly packSecret?: readonly string[];
 }
 
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
@@ -62,7 +64,9 @@ export function addReplayCommand(program: Command, session: Session): void {
         'also write an archive (.tar.gz) that replays on another machine without your project; for a folder of bugs, write a folder of archives',
       ).conflicts('backend'),
     )
+    .addOption(packSecretFlag())
     .addOption(trustFlag().conflicts('backend'))
+    .addOption(secretsFlag())
     .addOption(
       new Option(
         '--bisect',
@@ -82,6 +86,7 @@ export function addReplayCommand(program: Command, session: Session): void {
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
+      if (flags.packSecret && flags.pack === undefined) session.noteUnused('--pack-secret', 'it needs --pack');
       if (flags.onBase) return await (await import('../replay-bugs.js')).replayOnBase(run, store, session, command);
       if (flags.bisect || isBugFolder(run)) {
         const { replayFolder, replayForBisect } = await import('../replay-bugs.js');
@@ -105,7 +110,12 @@ export function addReplayCommand(program: Command, session: Session): void {
       if (await replayedOften(loaded, failure, flags, store, session)) return;
       const shown = await replayOnce(loaded, failure, flags, store, session);
       if (pack !== undefined)
-        await (await import('../perform-pack.js')).performPack(shown, pack, loaded.catalogue, session);
+        await (await import('../perform-pack.js')).performPack(
+          shown,
+          { file: pack, secrets: flags.packSecret },
+          loaded.catalogue,
+          session,
+        );
       session.printJson(shown);
     });
 }

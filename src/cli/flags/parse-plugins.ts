@@ -1,11 +1,12 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { hasOpenBracket } from '../../core/ports/function-names.js';
+import { withReferences } from '../../core/secrets/references.js';
 import { combineWorkloads } from '../../results/store/workload-choice.js';
 
 /** A plugin as the command line names it: `partition:shape=bridge,interval=5s`. */
 export interface PluginSpec {
   readonly name: string;
-  /** Strings as given; a bare word such as `register:cas` is the empty string (a flag that is on). */
+  /** Strings as given, with references for secrets; a bare word such as `register:cas` is the empty string (a flag that is on). */
   readonly options: Readonly<Record<string, string>>;
 }
 
@@ -84,7 +85,7 @@ function addOption(flag: string, text: string, options: Record<string, string>, 
   const name = equals < 0 ? item : item.slice(0, equals);
   if (name === '') throw badSpec(flag, text, 'an option has no name', 'Write NAME:option=value,option=value.');
   if (name in options) throw badSpec(flag, text, `"${name}" is given twice`, `Pass "${name}" once.`);
-  options[name] = equals < 0 ? '' : item.slice(equals + 1);
+  options[name] = equals < 0 ? '' : withReferences(name, item.slice(equals + 1), process.env);
 }
 
 function badSpec(flag: string, text: string, reason: string, wayOut: string): AssayError {

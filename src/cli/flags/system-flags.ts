@@ -4,6 +4,7 @@ import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { loadCatalogue } from '../../run/catalogue/catalogue.js';
+import { asCommandLineOptions } from '../../run/catalogue/parse-options.js';
 import { flagName, OWN_FLAG_PREFIX, systemFlags } from '../../run/record/replay-command.js';
 import { describeOptions, MAX_INLINE_CHOICES, type OptionDescription } from '../describe-options.js';
 import { showSystemDefaults } from './own-defaults.js';
@@ -121,7 +122,7 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
 }
 
 /** Flags that the commands which repeat a run got after users could pass them on to a system. Add every new one. */
-const LEFT_TO_SYSTEMS: readonly string[] = ['--verbose'];
+const LEFT_TO_SYSTEMS: readonly string[] = ['--verbose', '--secrets', '--pack-secret'];
 
 /**
  * For a command that repeats a stored run, whose system is not known yet: adds the options of every system that the
@@ -242,7 +243,7 @@ function explain({ description = '', choices, default: defaultValue }: OptionDes
 }
 
 /**
- * The system's options from the command line, as strings, by name.
+ * The system's options from the command line, as strings, by name. Their secrets are replaced by references.
  *
  * @throws AssayError `bad-option` for an option of another system
  */
@@ -261,7 +262,7 @@ export function givenSystemOptions(command: Command, system: System): Record<str
     }
     given[option.optionName] = String(command.getOptionValue(name));
   }
-  return given;
+  return asCommandLineOptions(system.options, given) as Record<string, string>;
 }
 
 /** Like {@link givenSystemOptions}, for a new run or campaign: the default release counts as given. */

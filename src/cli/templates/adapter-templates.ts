@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { NamedImage } from '../../core/contracts/system.js';
-import type { ComposedCluster } from '../../run/compose/cluster.js';
 import { type ServiceContainer, startTimeoutOf } from '../../run/compose/members.js';
 import {
   clientPortOf,
@@ -10,8 +9,10 @@ import {
   portsBetween,
   statedClientPortOf,
 } from '../../run/compose/ports.js';
+import type { ComposeSetup } from '../../run/compose/setup.js';
 import type { ComposeMachine } from '../../run/compose/start-and-volumes.js';
 import { BYZANTINE_IMPORTS, byzantineFields, LEAST_NODES } from './byzantine-templates.js';
+import { ComposeReferences } from './compose-references.js';
 import { type KnownServer, knownServer, portIn } from './known-servers.js';
 import { literal, quoted, RawSource, TODO, urlFrom } from './literals.js';
 
@@ -52,29 +53,31 @@ ${lender ? lentClient(lender, []) : ownClient('/', isByzantine)}
 /** The adapter of a compose file's services. */
 export function composeAdapterSource(
   { name, folder, isByzantine }: Wanted,
-  cluster: ComposedCluster,
-  origin: string,
+  { members, companions, leftOut, project }: ComposeSetup,
+  { places, origin }: { readonly places: readonly string[]; readonly origin: string },
 ): string {
-  const { members, companions, leftOut } = cluster;
+  const references = new ComposeReferences(project);
+  const target = { folder, references };
   const [first] = members as [ComposeMachine];
   const servers = members.map(({ image, command }) =>
     knownServer([command[0], image?.build ? undefined : image?.name]),
   );
   const known = !isByzantine && servers.every((server) => server === servers[0]) ? servers[0] : undefined;
   const named = portsBetween(members);
-  const fields = members.map((member) => fieldsOf(member, known, named, folder));
+  const fields = members.map((member) => fieldsOf(member, known, named, target));
   const [common] = fields as [ReturnType<typeof fieldsOf>];
   const dataFolder = fields.find((each) => each.dataFolder)?.dataFolder;
   const byNode = <Value>(valueFor: (member: ComposeMachine, index: number) => Value) =>
     Object.fromEntries(members.map((member, index) => [member.id, valueFor(member, index)]));
-  const perNode = byNode(({ hostNames, startAndVolumes, gracefulStop }, index) => {
+  const perNode = byNode((member, index) => {
+    const { hostNames, gracefulStop } = member;
     const differs = ([key, value]: [string, unknown]) =>
       literal(value, '') !== literal(Object({ ...common, dataFolder })[key], '');
     return {
       hostNames,
       ...Object.fromEntries(Object.entries(fields[index] ?? {}).filter(differs)),
       ...(gracefulStop && { gracefulStop }),
-      ...startAndVolumes,
+      ...startAndVolumesOf(member, references),
     };
   });
   const clientPorts = fields.map(({ clientPort }) => clientPort);
@@ -82,7 +85,9 @@ export function composeAdapterSource(
   const readsFiles = [...members, ...companions].some(({ files }) =>
     Object.values(files).some(({ path }) => path !== undefined),
   );
-  const checks = members.some(({ healthCheck }) => healthCheck) && byNode(({ healthCheck }) => healthCheck);
+  const checks =
+    members.some(({ healthCheck }) => healthCheck) &&
+    byNode(({ healthCheck, service }) => references.valueOrCall(healthCheck, 'healthCheck', service));
   const health = healthRequestOf(first);
   const guessesPort = !known && members.some((member) => statedClientPortOf(member) === undefined);
   const guessesFolder = members.some(({ guessesDataFolder }) => guessesDataFolder);
@@ -98,20 +103,20 @@ export function composeAdapterSource(
       ? [`await ${known.name}.setUp?.({ ...context, options: ${known.name}.options.parse({}) });`]
       : []),
   ];
+  const commands = byNode((member) => commandOf(member, target));
+  const others = companionsOf(companions, target);
+  const header = references.header(places, folder);
   const parts = [
-    `${readsFiles ? '/// <reference types="node" />\nimport { readFileSync } from \'node:fs\';\n' : ''}${importsOf(known, ['type NodeCommand', ...(checks ? ['untilHealthy'] : [])], isByzantine)}`,
+    `${readsFiles ? '/// <reference types="node" />\nimport { readFileSync } from \'node:fs\';\n' : ''}${header ? `${header.imports}\n` : ''}${importsOf(known, ['type NodeCommand', ...(checks ? ['untilHealthy'] : [])], isByzantine)}`,
     [
       `// Written from ${origin}.${leftOut.length > 0 ? ' Not carried over:' : ''}`,
       ...leftOut.map((line) => `// - ${line}`),
     ]
       .map((line) => line.replace(/\s+/g, ' '))
       .join('\n'),
+    ...(header ? [header.declaration] : []),
     `/** What each node runs. An empty command means the default command of the image. */
-const COMMANDS: Record<string, NodeCommand> = ${literal(
-      byNode((member) => commandOf(member, folder)),
-      '',
-      120,
-    )};`,
+const COMMANDS: Record<string, NodeCommand> = ${literal(commands, '', 120)};`,
     ...(checks
       ? [
           `/** These health checks must pass before a run begins. */\nconst HEALTH_CHECKS = ${literal(checks, '', 120)};`,
@@ -129,10 +134,10 @@ ${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')
     ${dataFolder === undefined ? `${TODO}name the folder with the server's data, so that Assay can inject disk faults.\n    // dataFolder: '/data',` : `${todo(guessesFolder, "check the folder with the server's data. It is a guess. Disk faults affect only this folder.")}dataFolder: ${quoted(dataFolder)},`}
     perNode: ${literal(perNode, '    ', 120)},
     immune: ${literal(known?.isInGo ? { 'clock-jump': inGo, 'disk-slow': inGo } : {}, '    ')},
-  },${companions.length > 0 ? `\n  companions: ${literal(companionsOf(companions, folder), '  ', 120)},` : ''}
+  },${companions.length > 0 ? `\n  companions: ${literal(others, '  ', 120)},` : ''}
   // If the images have test commands, enable this and pass --workload test-commands. That is the default if you remove \`offers\` and \`client\`.
   // testCommands: true,
-${known ? lentClient(known, known.todos(first.settings)) : ownClient(health?.port === common.clientPort ? (health?.path ?? '/') : '/', isByzantine)}
+${known ? lentClient(known, known.todos(first.settings)) : ownClient(health?.port === common.clientPort ? (health?.path.replace(/\?.*/, (query) => (references.isCopyable(first.healthCheck) ? query : '')) ?? '/') : '/', isByzantine)}
   limits: { leastNodes: ${members.length}, mostNodes: ${members.length}${known?.ports ? ', usesOnlyRequests: false' : ''}${runDefaults ? `, runDefaults: ${literal(runDefaults, '')}` : ''} },${
     setUp.length === 0
       ? ''
@@ -149,51 +154,78 @@ ${known ? lentClient(known, known.todos(first.settings)) : ownClient(health?.por
   return `${parts.join('\n\n').replace(/\n +\n/g, '\n')}\n`;
 }
 
+/** The adapter that is being written. */
+interface Target {
+  readonly folder: string;
+  readonly references: ComposeReferences;
+}
+
 /** The fields of `node` that may differ between the nodes. */
 function fieldsOf(
   member: ServiceContainer,
   known: KnownServer | undefined,
   peerPorts: readonly number[],
-  folder: string,
+  target: Target,
 ) {
   const { settings, dataFolder } = member;
   const ports = known?.ports && Object.entries(known.ports).map(([name, port]) => [name, portIn(settings, port)]);
   return {
-    image: imageOf(member, folder),
+    image: imageOf(member, target),
     clientPort: known ? portIn(settings, known.clientPort) : clientPortOf(member, peerPorts),
     ports: ports && Object.fromEntries(ports),
     dataFolder,
   };
 }
 
-function imageOf(member: ServiceContainer, folder: string) {
-  const image = member.image as NamedImage;
+function imageOf(member: ServiceContainer, { folder, references }: Target) {
+  const image = references.valueOrCall(member.image as NamedImage, 'image', member.service);
+  if (image instanceof RawSource) return image;
   return { ...image, build: image.build && { ...image.build, context: urlFrom(folder, String(image.build.context)) } };
 }
 
-function companionsOf(companions: readonly ComposeMachine[], folder: string) {
+function companionsOf(companions: readonly ComposeMachine[], target: Target) {
   return Object.fromEntries(
     companions.map((machine) => {
-      const { id, hostNames, startAndVolumes } = machine;
+      const { id, hostNames } = machine;
       return [
         id,
-        { image: imageOf(machine, folder), command: commandOf(machine, folder), hostNames, ...startAndVolumes },
+        {
+          image: imageOf(machine, target),
+          command: commandOf(machine, target),
+          hostNames,
+          ...startAndVolumesOf(machine, target.references),
+        },
       ];
     }),
   );
 }
 
-function commandOf({ command, env, files }: ServiceContainer, folder: string) {
+function startAndVolumesOf({ service, startAndVolumes }: ComposeMachine, references: ComposeReferences) {
+  const { healthCheck, postStart } = startAndVolumes;
+  return {
+    ...startAndVolumes,
+    ...(Array.isArray(healthCheck) && { healthCheck: references.valueOrCall(healthCheck, 'healthCheck', service) }),
+    ...(postStart && { postStart: references.valueOrCall(postStart, 'postStart', service) }),
+  };
+}
+
+function commandOf({ service, command, env, files }: ServiceContainer, { folder, references }: Target) {
+  const variables = Object.entries(env).map(([name, value]) => [
+    name,
+    references.valueOrCall(value, 'variable', service, name),
+  ]);
   const texts = Object.entries(files).map(([place, { text, path }]) => [
     place,
-    path === undefined ? text : new RawSource(`readFileSync(${urlFrom(folder, path).text}, 'utf8')`),
+    path === undefined
+      ? references.valueOrCall(text, 'file', service, place)
+      : new RawSource(`readFileSync(${urlFrom(folder, path).text}, 'utf8')`),
   ]);
   const modes = Object.entries(files).flatMap(([place, { text, mode }]) =>
     mode === undefined || mode === modeOf(place, text, {}) ? [] : [[place, new RawSource(`0o${mode.toString(8)}`)]],
   );
   return {
-    command,
-    ...(Object.keys(env).length > 0 && { env }),
+    command: references.valueOrCall(command, 'command', service),
+    ...(variables.length > 0 && { env: Object.fromEntries(variables) }),
     ...(texts.length > 0 && { files: Object.fromEntries(texts) }),
     ...(modes.length > 0 && { modes: Object.fromEntries(modes) }),
   };

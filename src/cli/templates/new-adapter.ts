@@ -25,7 +25,7 @@ export interface NewAdapter {
   /** The service that each node runs. */
   readonly nodes?: Readonly<Record<string, string>>;
   readonly leftOut: readonly string[];
-  /** The variables of the shell whose values may stand in the source. */
+  /** The variables of the shell that the adapter reads. */
   readonly ofShell: readonly string[];
   /** The lines that only the user can write. */
   readonly todos: readonly { readonly line: number; readonly text: string }[];
@@ -58,9 +58,10 @@ function ofCompose(name: string, flags: AdapterFlags, folder: string): Omit<NewA
       'Add replicas to the compose file, or list all replicas with --services.',
     );
   }
-  const origin = namedFiles(flags.compose ?? '', folder).map((path) => relative(folder, path) || 'the compose file');
+  const places = namedFiles(flags.compose ?? '', folder);
+  const origin = places.map((path) => relative(folder, path) || 'the compose file').join(' and ');
   return {
-    source: composeAdapterSource({ name, folder: join(folder, 'systems'), isByzantine }, setup, origin.join(' and ')),
+    source: composeAdapterSource({ name, folder: join(folder, 'systems'), isByzantine }, setup, { places, origin }),
     // Only the simulator has twins.
     backend: isByzantine ? 'sim' : 'docker',
     machines: describeMachines(setup),

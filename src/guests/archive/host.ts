@@ -1,10 +1,12 @@
 // What guests take from the machine that runs them. Packing records it, and an opened archive stands in for it.
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFolder } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { withSecrets } from '../../core/secrets/references.js';
 
 /** The parts of an archive. `machine` has the files of the machine that packed it, at their paths there. */
 export const ARCHIVE_PARTS = {
@@ -24,6 +26,8 @@ export type HostFileUse = 'linked' | 'seen' | 'read' | 'listed';
 export interface HostAccessObserver {
   /** @param root the folder that a program has as its root; empty for this machine's */
   onUse(root: string, path: string, use: HostFileUse): void;
+  /** A program has opened a file on its node's disk, which began as a copy of parts of that root. */
+  onDiskRead?(root: string, path: string): void;
   /** The adapter or the simulator has used a file. */
   onHarnessUse?(path: string, use: HostFileUse): void;
   /** The simulator runs this file itself. */
@@ -89,7 +93,7 @@ export function queryHost<Answer>(what: string, details: unknown, find: () => An
     return (answer instanceof Promise ? answer.then(keep) : keep(answer)) as Answer;
   }
   answers ??= JSON.parse(readFileSync(manifest, 'utf8')).answers;
-  if (answers && key in answers) return answers[key] as Answer;
+  if (answers && key in answers) return withSecrets(answers[key] as Answer, process.env, withOriginalPaths(what));
   if (otherwise !== undefined) return otherwise;
   throw new AssayError(
     'unsupported',

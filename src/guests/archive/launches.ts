@@ -29,6 +29,7 @@ export function reportFileUse(
     const source = hostPathOf({ mounted: { ...mounted, ...links } }, path);
     if (!OF_NODE.always.test(source)) observer.onUse(source === path ? image : '', source, how);
   };
+  if (isOwn && isRead && image !== '') observer.onDiskRead?.(image, real);
   if (named !== real) tell(named, 'linked');
   // A file of the node hides the machine's, such as /etc/passwd. But folders that both have are merged.
   if (!isOwn || (isListed && (image !== '' || !OF_NODE.withoutImage.test(real)))) tell(real, use);

@@ -8,6 +8,8 @@ import { runsOnHost } from '../../core/contracts/node-traits.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild } from '../../core/modules/builds.js';
+import { secretsIn } from '../../core/secrets/find-secrets.js';
+import { rememberSecrets } from '../../core/secrets/hide-secrets.js';
 import { hostAccess, openedArchivePart, queryHost } from '../archive/host.js';
 import type { SupervisorBinaries } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
@@ -125,7 +127,7 @@ async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted)
     (await cacheImage(described.digest, async (root) => {
       onProgress(`unpacking the image ${described.name}`);
       const exported = await announcingBuild(`unpacking the image ${described.name} for the simulator`, () =>
-        exportImage(engine, described.digest, (archive) => unpack(archive, root)),
+        exportImage(engine, described.name, (archive) => unpack(archive, root)),
       );
       return { ...described, ...exported };
     }))
@@ -133,6 +135,7 @@ async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted)
 }
 
 function rootOf(build: SupervisorBinaries, { root: folder, digest, ...settings }: CachedImage): RootFileSystem {
+  rememberSecrets(secretsIn([settings.env, settings.entrypoint, settings.command]));
   const texts = passwdAndGroupFiles(folder);
   return {
     ...settings,

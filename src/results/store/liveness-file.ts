@@ -6,11 +6,12 @@ import { type LivenessEvent, QUIET_PERIOD_TESTS } from '../../core/history/liven
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { readLines } from '../../core/reading/line-reader.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
+import { hideSecretsIn } from '../../core/secrets/hide-secrets.js';
 
 export const LIVENESS_FILE = 'liveness.ndjson';
 
 export function livenessText(events: readonly LivenessEvent[]): string {
-  return events.map((event) => `${JSON.stringify(event)}\n`).join('');
+  return events.map((event) => `${JSON.stringify(hideSecretsIn(event))}\n`).join('');
 }
 
 /**

@@ -13,6 +13,8 @@ export interface TreeEntry {
   readonly status: Stats;
   /** Whether the file's content is needed. */
   isRead: boolean;
+  /** Whether the file was only copied to the nodes' disks, where no program opened it. */
+  isOnlyCopied?: boolean;
   /** Where a symbolic link leads. */
   target?: string;
 }
@@ -20,6 +22,8 @@ export interface TreeEntry {
 /** The part of a machine's or an image's files that a run has used. A folder comes before its entries. */
 export class FileTree {
   readonly entries = new Map<string, TreeEntry>();
+  /** The paths that have led to a file through symbolic links. */
+  readonly links = new Map<string, Set<string>>();
 
   /** @param root where this machine has the files; empty for its own */
   constructor(readonly root: string) {}
@@ -36,6 +40,7 @@ export class FileTree {
     for (let links = 0; left.length > 0; ) {
       const next = posix.join(real, left.shift() as string);
       const entry = this.entryAt(next, use !== 'linked');
+      if (!entry && left.length === 0 && links > 0) getOrAdd(this.links, next, () => new Set()).add(path);
       if (!entry || links > MOST_LINKS) return undefined;
       if (entry.target === undefined) {
         real = next;
@@ -47,6 +52,7 @@ export class FileTree {
       links++;
     }
     if (use === 'read') this.read(real, isOfHarness);
+    if (path !== real && use !== 'seen') getOrAdd(this.links, real, () => new Set()).add(path);
     if (use === 'listed')
       for (const name of tryOrUndefined(() => readdirSync(this.root + real)) ?? [])
         this.entryAt(posix.join(real, name), true);

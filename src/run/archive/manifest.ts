@@ -11,6 +11,16 @@ export const FORMAT_VERSION = 1;
 /** No archive unpacks to more. */
 export const ARCHIVE_LIMITS = { bytes: 2 ** 32, entries: 500_000, bytesOfManifest: 2 ** 26 } as const;
 
+const leftOutSchema = z.object({
+  /** They are also among `unread`. A file is not needed if it was copied to the nodes' disks, and no program opened it. */
+  files: z.array(z.object({ part: z.string(), path: z.string(), kind: z.string(), isNeeded: z.boolean() })),
+  /** Those to which the answers and the run's options refer. */
+  variables: z.array(z.string()),
+});
+
+/** The secrets that an archive lacks. */
+export type LeftOut = z.infer<typeof leftOutSchema>;
+
 const manifestSchema = z.object({
   format: z.literal(FORMAT_VERSION),
   /** The version that packed it. */
@@ -25,6 +35,8 @@ const manifestSchema = z.object({
   bytes: z.number().int().nonnegative(),
   /** The size of each file that was seen but not opened, by its name in the archive. Its entry is empty. */
   unread: z.record(z.string(), z.number().int().nonnegative()),
+  /** Absent in archives of older versions, which have their secrets. */
+  leftOut: leftOutSchema.optional(),
   /** See `queryHost`. */
   answers: z.record(z.string(), z.unknown()),
 });

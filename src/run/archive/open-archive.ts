@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, lstatSync, realpathSync, truncateSync, utimesSync } from 'node:fs';
+import { createReadStream, lstatSync, realpathSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -19,6 +19,7 @@ import { RunFolder } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { bytesOfArchive } from './archive-bytes.js';
 import { ARCHIVE_LIMITS, damagedArchiveError, type Manifest, showSize } from './manifest.js';
+import { type SuppliedFiles, suppliedFiles } from './supplied.js';
 
 export interface OpenedArchive {
   /** The run that was packed. */
@@ -27,14 +28,25 @@ export interface OpenedArchive {
   relocated<Options extends RunOptions>(options: Options): Options;
 }
 
+export interface Opening {
+  /** The digest that the archive had when a stored run was played from it. */
+  readonly expected?: string | undefined;
+  /** The folder with the files that were left out of it. */
+  readonly secrets?: string | undefined;
+}
+
 /**
  * Unpacks an archive into the cache, and makes it stand in for this machine for the rest of the process. The working folder
  * becomes that of the archive. None of its code has run when this returns.
  *
- * @param expected the digest that it had when a stored run was played from it
- * @throws AssayError `bad-file` if it is damaged or too large; `unsupported` if this machine cannot run its programs
+ * @throws AssayError `bad-file` if it is damaged or too large; `unsupported` if this machine cannot run its programs;
+ * and as `suppliedFiles` does
  */
-export async function openArchive(file: string, manifest: Manifest, expected?: string): Promise<OpenedArchive> {
+export async function openArchive(
+  file: string,
+  manifest: Manifest,
+  { expected, secrets }: Opening = {},
+): Promise<OpenedArchive> {
   const { architecture, bytes, project, workingFolder } = manifest;
   if (bytes > ARCHIVE_LIMITS.bytes)
     throw damagedArchiveError(
@@ -49,6 +61,7 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
       wayOut,
     );
   }
+  const supplied = suppliedFiles(file, manifest, secrets);
   // If Assay must start again in a container, it unpacks there.
   if (architecture !== undefined) await workingSupervisor();
   const hash = createHash('sha256');
@@ -60,18 +73,24 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
       `${file} has been replaced: it is no longer the archive that this run came from`,
       'Pass the archive to `assay replay`, instead of this run.',
     );
-  const folder = await unpacked(file, digest, manifest);
+  const folder = await unpacked(file, digest, manifest, supplied);
   process.env[OPENED_ARCHIVE_VARIABLE] = folder;
   hostAccess.opened = { archive: realpathSync(file), archiveDigest: digest };
   process.chdir(localPathOf(workingFolder));
+  const secretNames = new Set(manifest.leftOut?.files.map(({ part, path }) => part + path));
+  // A program would read zeros from a file that the archive lacks, and be blamed for what follows.
+  const requireContent = (root: string, path: string, isOnDisk: boolean): void => {
+    const name = (root ? root + path : localPathOf(path)).slice(folder.length + 1);
+    const isSecret = secretNames.has(name);
+    if (!Object.hasOwn(manifest.unread, name) || supplied.has(name) || (isOnDisk && !isSecret)) return;
+    const [why, wayOut] = isSecret
+      ? ['it looks like a secret', 'Put it into a folder, and pass --secrets FOLDER.']
+      : ['the packed run did not open it', 'Run this command in the original project, not on the archive.'];
+    throw new AssayError('unsupported', `a program has opened ${path}, which the archive lacks because ${why}`, wayOut);
+  };
   hostAccess.observer = {
-    onUse(root, path, use) {
-      const name = (root ? root + path : localPathOf(path)).slice(folder.length + 1);
-      if (use !== 'read' || !Object.hasOwn(manifest.unread, name)) return;
-      // The program would read zeros, and be blamed for what follows.
-      const what = `a program has opened ${path}, which the archive lacks because the packed run did not open it`;
-      throw new AssayError('unsupported', what, 'Run this command in the original project, not on the archive.');
-    },
+    onUse: (root, path, use) => void (use === 'read' && requireContent(root, path, false)),
+    onDiskRead: (root, path) => requireContent(root, path, true),
   };
   const moved = (value: unknown) =>
     typeof value === 'string' ? withFolderMoved(withOriginalPaths(value), project, localPathOf(project)) : value;
@@ -86,10 +105,13 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
   };
 }
 
-/** It is kept as images are, so `assay clean` removes it. */
-async function unpacked(file: string, digest: string, manifest: Manifest): Promise<string> {
+/** It is kept as images are, so `assay clean` removes it. Other secrets give another copy. */
+async function unpacked(file: string, ofArchive: string, manifest: Manifest, supplied: SuppliedFiles): Promise<string> {
+  const hash = createHash('sha256').update(ofArchive);
+  for (const [name, content] of supplied) hash.update(`${name}\0${content.length}\0`).update(content);
+  const digest = supplied.size === 0 ? ofArchive : hash.digest('hex').slice(0, ofArchive.length);
   const fill = async (root: string) => {
-    await unpackInto(root, file, manifest).catch((error: NodeJS.ErrnoException) => {
+    await unpackInto(root, file, manifest, supplied).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw damagedArchiveError(file, error);
       const wayOut = 'Free some space, or set TMPDIR to another disk.';
       throw new AssayError('no-space', `the disk is full: ${file} unpacks to ${showSize(manifest.bytes)}`, wayOut);
@@ -104,7 +126,7 @@ async function unpacked(file: string, digest: string, manifest: Manifest): Promi
 /** A tar ends with this many zeros. */
 const END_BYTES = 1024;
 
-async function unpackInto(root: string, file: string, manifest: Manifest): Promise<void> {
+async function unpackInto(root: string, file: string, manifest: Manifest, supplied: SuppliedFiles): Promise<void> {
   let [bytes, entries] = [0, 0];
   const plain = new PassThrough();
   const unpacking = unpack(plain, root, ({ name, type, size = 0 }) => {
@@ -134,8 +156,10 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
   for (const [name, size] of Object.entries(manifest.unread)) {
     const path = inside(name);
     const { mtime } = lstatSync(path);
+    const content = supplied.get(name);
+    if (content) writeFileSync(path, content);
     // A hole takes no room.
-    truncateSync(path, size);
+    else truncateSync(path, size);
     utimesSync(path, mtime, mtime);
   }
 }

@@ -20,6 +20,8 @@ export class UsedFiles implements HostAccessObserver {
   /** By root. */
   private readonly ofGuests = new Map<string, Uses>();
   private readonly ofHarness: Uses = new Map();
+  /** The files that programs have opened on their own disks, which may be copies from an image. */
+  private readonly ofDisks = new Set<string>();
   private readonly programs = new Set<string>();
   private readonly digests = new Map<string, string>();
 
@@ -36,6 +38,7 @@ export class UsedFiles implements HostAccessObserver {
       use,
     );
   readonly onHarnessUse = (path: string, use: HostFileUse): void => note(this.ofHarness, path, use);
+  readonly onDiskRead = (root: string, path: string): void => void this.ofDisks.add(root + path);
   readonly onProgram = (path: string): void => void this.programs.add(path);
   readonly onImage = (root: string, digest: string): void => void this.digests.set(root, digest);
   readonly onAnswer = (key: string, answer: unknown): void => void this.answers.set(key, answer);
@@ -58,7 +61,7 @@ export class UsedFiles implements HostAccessObserver {
     const isInput = this.inputRule();
     for (const [path, use] of ofHarness) {
       const image = [...images.values()].find(({ root }) => folderContains(root, path));
-      if (image) image.add(path.slice(image.root.length), use);
+      if (image) this.addCopied(image, path.slice(image.root.length), use);
       else if (!isInput(path)) continue;
       // Node's loader reads modules unseen.
       else if (MODULE_EXTENSION.test(path) && isFile(path)) imported.addModule(path);
@@ -66,6 +69,14 @@ export class UsedFiles implements HostAccessObserver {
     }
     const answers = [...this.answers].map(([key, answer]) => [key, withoutUnusedFolders(answer, machine)]);
     return { trees: new Map([[ARCHIVE_PARTS.machine, machine], ...images]), answers: Object.fromEntries(answers) };
+  }
+
+  /** Assay reads an image's writable files to fill the nodes' disks. */
+  private addCopied(image: FileTree, path: string, use: HostFileUse): void {
+    const wasRead = image.entries.get(path)?.isRead;
+    const entry = image.entries.get(image.add(path, use) ?? '');
+    if (entry?.isRead && !wasRead && entry === image.entries.get(path))
+      entry.isOnlyCopied = !this.ofDisks.has(image.root + path);
   }
 
   /** Of the files that Assay or an adapter reads, only the project's are packed. Packages follow from the imports. */

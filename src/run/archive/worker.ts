@@ -1,4 +1,5 @@
 // Plays a run and packs what it uses. In a fresh thread, no cache hides a file.
+
 import { parentPort, workerData } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
 import { COMPRESSED_SUFFIX, HISTORY_FILE, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
@@ -13,12 +14,14 @@ import { executeRun } from '../execute-run.js';
 import { assayBuild } from '../record/assay-build.js';
 import { FileTree } from './file-tree.js';
 import { watchReads } from './harness-reads.js';
+import { leaveSecretsOut } from './left-out.js';
 import { FORMAT_VERSION } from './manifest.js';
 import type { PackingReply, PackingRequest, PackResult } from './pack.js';
 import { UsedFiles } from './used-files.js';
 import { writeArchive } from './write-archive.js';
 
-async function playAndPack({ options, repeats, plugins, scratch, draft }: PackingRequest): Promise<PackResult> {
+async function playAndPack(request: PackingRequest): Promise<PackResult> {
+  const { options, repeats, plugins, scratch, draft, secrets = [] } = request;
   // First, so that the files which this reads are not packed.
   const assay = assayBuild().version;
   const project = projectFolder();
@@ -34,7 +37,8 @@ async function playAndPack({ options, repeats, plugins, scratch, draft }: Packin
     signal: new AbortController().signal,
     onProgress: () => {},
   });
-  const { trees, answers } = used.collect();
+  const { trees, ...collected } = used.collect();
+  const { answers, leftOut, unmatched } = leaveSecretsOut({ trees, ...collected, options: record.options }, secrets);
   const run = new FileTree(store.open(record.id).path);
   for (const name of [
     RUN_RECORD_FILE,
@@ -52,10 +56,12 @@ async function playAndPack({ options, repeats, plugins, scratch, draft }: Packin
     architecture: record.facts.processor && process.arch,
     project,
     workingFolder: process.cwd(),
+    leftOut,
     answers,
   });
   const variables = new Set(Object.values(answers).flatMap((answer) => Object.keys(Object(answer).env ?? {})));
-  return { record, project, files, variables: [...variables] };
+  for (const name of leftOut.variables) variables.delete(name);
+  return { record, project, files, variables: [...variables], leftOut, unmatched };
 }
 
 const reply: PackingReply = await playAndPack(workerData).catch((error: unknown) => {

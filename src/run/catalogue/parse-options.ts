@@ -4,6 +4,8 @@ import type { OptionsSchema } from '../../core/contracts/options.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
+import { mapSettings, secretsIn } from '../../core/secrets/find-secrets.js';
+import { withReferences, withSecrets } from '../../core/secrets/references.js';
 import { hasAddedBin } from './bin-option.js';
 
 type Given = Readonly<Record<string, unknown>>;
@@ -20,7 +22,7 @@ const PLAIN_NUMBER = /^\s*\d+(?:\.\d+)?\s*$/;
 /**
  * Parses a plugin's options, given as text by the command line or a stored run, or as values by a program.
  *
- * @throws AssayError `bad-option`, naming the option, for an unknown name or a bad value
+ * @throws AssayError `bad-option`, naming the option, for an unknown name, a bad value, or a secret that is not set
  */
 export function parseOptions(owner: string, schema: OptionsSchema, given: Given): Record<string, unknown> {
   for (const name of Object.keys(given)) {
@@ -32,7 +34,9 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
       );
     }
   }
-  const parsed = schema.safeParse(withTypedValues(schema, withNamedUnits(schema, given)));
+  const parsed = schema.safeParse(
+    withTypedValues(schema, withNamedUnits(schema, withSecrets(given, process.env, owner))),
+  );
   if (parsed.success) {
     // `findSystem` has put that file in the place of the program.
     if (hasAddedBin(schema)) delete parsed.data.bin;
@@ -63,11 +67,23 @@ export function optionsAtDefault({ shape }: OptionsSchema, given: Given, parsed:
   return names.length > 0 ? names : undefined;
 }
 
-/** Writes options as the command line takes them: a duration that a program gave as 5000 becomes `5000ms`. */
+/**
+ * Writes options as the command line takes them, and as results store them. A duration that a program gave as 5000 becomes
+ * `5000ms`. A secret becomes a reference to a variable of this process, which is set if none has the secret.
+ */
 export function asCommandLineOptions({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
-  return mapValues(given, (value, name) =>
-    typeof value === 'number' && isDuration(shape[name]) ? `${value}ms` : value,
-  );
+  return mapValues(given, (value, name) => {
+    if (typeof value === 'number') return isDuration(shape[name]) ? `${value}ms` : value;
+    if (secretsIn({ [name]: value }).length === 0 || !takesText(shape[name])) return value;
+    return mapSettings(value, (inner, text) => withReferences(inner, text, process.env), name);
+  });
+}
+
+/** One of a few choices, a duration or a number is no secret, whatever the option's name. */
+function takesText(field: z.ZodType | undefined): boolean {
+  if (field === undefined) return true;
+  const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
+  return !isDuration(field) && json.enum === undefined && json.type !== 'number' && json.type !== 'integer';
 }
 
 /** Adds `ms` to plain numbers if the option's name ends in that unit. */

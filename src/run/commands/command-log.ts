@@ -1,3 +1,4 @@
+import { hideSecrets } from '../../core/secrets/hide-secrets.js';
 import { LineWriter, type RunFolder } from '../../results/store/results.js';
 
 const FILE = 'commands.log';
@@ -20,7 +21,7 @@ export class CommandLog {
     const isFull = this.characters > MOST_CHARACTERS;
     try {
       this.writer ??= new LineWriter(this.folder.file(FILE), 'buffered');
-      this.writer.write(isFull ? 'The rest is left out: this file has reached its size limit.' : line);
+      this.writer.write(isFull ? 'The rest is left out: this file has reached its size limit.' : hideSecrets(line));
       if (!isFull) return;
     } catch (error) {
       this.onError(error);

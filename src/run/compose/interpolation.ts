@@ -5,6 +5,10 @@ export interface Variables {
   get(name: string): string | undefined;
   /** Called for a variable that has neither a value nor a default, and so becomes an empty string. */
   onUnset(name: string): void;
+  /** Called for a variable that has a value, and no default in this place. */
+  onNeeded?(name: string): void;
+  /** Called with each text that depends on a variable, after the replacement. */
+  onFilled?(text: string): void;
   /** Called with anything else that may have been read differently than the user means it. */
   onWarning(text: string): void;
 }
@@ -21,6 +25,7 @@ const BRACED = /^([_a-z][_a-z0-9]*)(?:(:?)([-+?])(.*))?$/is;
 export function interpolate(text: string, variables: Variables, place: string): string {
   let result = '';
   let at = 0;
+  let isFilled = false;
   for (let dollar = text.indexOf('$'); dollar >= 0; dollar = text.indexOf('$', at)) {
     result += text.slice(at, dollar);
     const rest = text.slice(dollar + 1);
@@ -29,13 +34,17 @@ export function interpolate(text: string, variables: Variables, place: string): 
       if (end === undefined) throw malformed(`$${rest}`, place);
       result += evaluate(rest.slice(1, end), variables, place);
       at = dollar + end + 2;
+      isFilled = true;
     } else {
       const name = NAME.exec(rest)?.[0];
       result += name === undefined ? '$' : evaluate(name, variables, place);
       at = dollar + 1 + (name?.length ?? (rest.startsWith('$') ? 1 : 0));
+      isFilled ||= name !== undefined;
     }
   }
-  return result + text.slice(at);
+  result += text.slice(at);
+  if (isFilled) variables.onFilled?.(result);
+  return result;
 }
 
 function closingBrace(text: string): number | undefined {
@@ -53,6 +62,7 @@ function evaluate(expression: string, variables: Variables, place: string): stri
   const value = variables.get(name);
   const isSet = value !== undefined && !(colon && value === '');
   if (operator === '+') return isSet ? interpolate(word, variables, place) : '';
+  if (isSet && operator !== '-') variables.onNeeded?.(name);
   if (isSet) return value;
   if (operator === '-') return interpolate(word, variables, place);
   if (operator === '?') {

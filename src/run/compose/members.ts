@@ -4,6 +4,7 @@ import { healthCheckCommand } from '../../backends/start-and-volumes/health-chec
 import type { GracefulStop } from '../../core/contracts/graceful-stop.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import { parseStopSignal } from '../../core/kernel/stop-signals.js';
+import { hideSecrets } from '../../core/secrets/hide-secrets.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
 import { ignoredServiceKeys, UNSUPPORTED_ESSENTIAL_KEYS } from './ignored-keys.js';
 import { type Mounts, mountsOf } from './mounts.js';
@@ -67,7 +68,7 @@ export function containersOf(name: string, project: Project): ServiceContainer[]
     ...dataFolderOf(settings, writable),
     leftOut: [
       ...mounts.leftOut,
-      ...leftOutOf(service),
+      ...leftOutOf(service, project),
       ...addresses.leftOut,
       ...redirections.map((variable) => `${variable}: Assay sets this variable itself, to collect assertions`),
     ],
@@ -170,19 +171,22 @@ function canBuild({ context = '', dockerfile_inline }: NonNullable<Service['buil
   return !isRemoteContext(context) && dockerfile_inline === undefined;
 }
 
-function leftOutOf(service: Service): string[] {
+function leftOutOf(service: Service, { variables }: Project): string[] {
+  // These lines become comments of a generated adapter.
+  const shown = (text: string): string =>
+    [...variables.filled].some((each) => each.includes(text)) ? `${text.split(/[\s/]/)[0]} …` : hideSecrets(text);
   const { build, networks = {}, entrypoint, command, restart = '' } = service;
   const dropped = entrypoint?.dropped ?? command?.dropped;
   return [
     ...ignoredServiceKeys(service),
     ...(restart.includes(':') ? ['the retry limit in restart'] : []),
     ...(isRemoteContext(build?.context ?? '')
-      ? [`the build from ${build?.context}: clone the repository, and use its folder as the build context`]
+      ? [`the build from ${shown(build?.context ?? '')}: clone the repository, and use its folder as the build context`]
       : []),
     ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one network'] : []),
     ...(dropped === undefined
       ? []
-      : [`"${dropped.replace(/\s+/g, ' ')}" of the command: Compose drops it too, because no shell runs`]),
+      : [`"${shown(dropped).replace(/\s+/g, ' ')}" of the command: Compose drops it too, because no shell runs`]),
   ];
 }
 

@@ -28,8 +28,16 @@ export interface Project {
   readonly ignored: ReadonlySet<string>;
   /** What may have been read differently than the user means it. */
   readonly warnings: ReadonlySet<string>;
-  /** Variables without a value, and those whose value came from the shell. */
-  readonly variables: { readonly unset: ReadonlySet<string>; readonly ofShell: ReadonlySet<string> };
+  readonly variables: {
+    /** The names of those without a value. */
+    readonly unset: ReadonlySet<string>;
+    /** The names of those whose value came from the shell. */
+    readonly ofShell: ReadonlySet<string>;
+    /** The names of those that have a value, and are used without a default. */
+    readonly needed: ReadonlySet<string>;
+    /** The texts that depend on a variable. A service's variable from outside is there as `NAME=value`. */
+    readonly filled: ReadonlySet<string>;
+  };
   /** By service: required files of `env_file` that do not exist. */
   readonly missingFiles: ReadonlyMap<string, readonly string[]>;
 }
@@ -72,7 +80,12 @@ function fileSchema(folder: string) {
  * @throws AssayError `bad-file`, naming file and line
  */
 export function readProject(places: readonly string[], shell: Shell): Project {
-  const variables = { unset: new Set<string>(), ofShell: new Set<string>() };
+  const variables = {
+    unset: new Set<string>(),
+    ofShell: new Set<string>(),
+    needed: new Set<string>(),
+    filled: new Set<string>(),
+  };
   const warnings = new Set<string>();
   const ofShell = (folder: string): Variables => ({
     get(name) {
@@ -81,6 +94,8 @@ export function readProject(places: readonly string[], shell: Shell): Project {
       return shell[name];
     },
     onUnset: (name) => void variables.unset.add(name),
+    onNeeded: (name) => void (name === 'PWD' || name === PROJECT_NAME || variables.needed.add(name)),
+    onFilled: (text) => void variables.filled.add(text),
     onWarning: (text) => void warnings.add(text),
   });
   const { files, envFiles } = projectFiles(places, ofShell(resolve(places[0] ?? '')));
@@ -145,8 +160,11 @@ class Reader {
       for (const key of ignoredFileKeys(file.top)) this.ignored.add(key);
       if (above.length === 0) this.name = chosenName ?? file.name ?? this.name;
       for (const kind of ['configs', 'secrets'] as const) {
-        for (const [name, text] of Object.entries(file[kind] ?? {}))
-          this[kind][name] = text?.environment ? { content: variables.get(text.environment) } : text;
+        for (const [name, text] of Object.entries(file[kind] ?? {})) {
+          const content = text?.environment && variables.get(text.environment);
+          if (content) variables.onFilled?.(content);
+          this[kind][name] = text?.environment ? { content } : text;
+        }
       }
       for (const [key, network] of Object.entries(file.networks ?? {}))
         if (network?.name ?? network?.external) this.networks.set(key, network.name ?? key);
@@ -181,10 +199,12 @@ class Reader {
       };
       ofFiles = { ...ofFiles, ...readEnvFile(path, known, format === 'raw') };
     }
+    for (const [key, value] of Object.entries(ofFiles)) variables.onFilled?.(`${key}=${value}`);
     const filled = (values: Record<string, string | null> = {}) =>
       Object.fromEntries(
         Object.entries(values).flatMap(([key, given]) => {
           const value = given ?? variables.get(key);
+          if (given === null && value !== undefined) variables.onFilled?.(`${key}=${value}`);
           return value === undefined ? [] : [[key, value]];
         }),
       );

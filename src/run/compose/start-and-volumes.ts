@@ -107,7 +107,7 @@ function healthCheckOf(
   return healthCheck ?? (disable || test?.words.length ? undefined : 'image');
 }
 
-function startOf({ restart, deploy, post_start = [] }: Service): Pick<StartAndVolumes, 'restart' | 'postStart'> {
+export function startOf({ restart, deploy, post_start = [] }: Service): Pick<StartAndVolumes, 'restart' | 'postStart'> {
   const policy = deploy?.restart_policy ? (deploy.restart_policy.condition ?? 'any') : (restart ?? '');
   const postStart = post_start.map(({ command: { words }, user, working_dir, environment = {} }) => ({
     command: working_dir ? ['/bin/sh', '-c', 'cd "$0" && exec "$@"', working_dir, ...words] : words,

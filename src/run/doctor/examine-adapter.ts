@@ -13,6 +13,7 @@ import { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { FaultKind, FaultSupport } from '../../core/ports/faults.js';
+import { hideSecretsIn } from '../../core/secrets/hide-secrets.js';
 import { writeDoctorFailure } from '../../results/store/doctor-failure.js';
 import { ResultsStore, timeStamp } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -24,6 +25,7 @@ import type { RunEnvironment } from '../environment.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../plan/defaults.js';
 import { planRun, type RunPlan, reportsLeader, workloadsFor } from '../plan/plan-run.js';
 import { PluginErrorWatch } from '../plugin-watch.js';
+import { rememberSecretsOf } from '../record/secrets.js';
 import { tryCommands } from './command-steps.js';
 import { tryDigests } from './digest-step.js';
 import { ExaminedCluster } from './examined-cluster.js';
@@ -59,7 +61,8 @@ export async function examineAdapter(
   onStep: (step: StepReport) => void,
 ): Promise<StepReport[]> {
   const steps: StepReport[] = [];
-  const report = (step: StepReport) => {
+  const report = (found: StepReport) => {
+    const step = hideSecretsIn(found);
     steps.push(step);
     onStep(step);
   };
@@ -156,6 +159,7 @@ async function examineCluster(
   let program: ClientProgram | undefined;
   const clientFailures: ClientFailure[] = [];
   try {
+    rememberSecretsOf(system, systemOptions);
     cluster = await backend.start({
       system,
       systemOptions,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { eventBytes } from '../../core/history/codec.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { HISTORY_FILE, LineWriter, RunFolder, TRACE_FILE } from '../../results/store/results.js';
+import { eventWithoutSecrets } from './secrets.js';
 
 /** This many events take about 50 MB. Few runs of a hunt have more. */
 const MOST_IN_MEMORY = 200_000;
@@ -46,7 +47,7 @@ export class EventBuffer implements Disposable {
     const trace = new LineWriter(folder.file(TRACE_FILE), 'buffered');
     try {
       for (const event of this.events.splice(0)) {
-        (event.kind === 'trace' ? trace : history).write(eventBytes(event, this.hasOwnSteps));
+        (event.kind === 'trace' ? trace : history).write(eventBytes(eventWithoutSecrets(event), this.hasOwnSteps));
       }
     } finally {
       history.close();

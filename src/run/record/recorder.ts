@@ -9,6 +9,7 @@ import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../resu
 import type { RunRecord } from '../../results/store/run-record.js';
 import { structuredFieldsOf } from './event-fields.js';
 import { type FormerHash, FormerHashMatcher } from './former-hash.js';
+import { eventWithoutSecrets } from './secrets.js';
 import { StreamHash } from './stream-hash.js';
 
 interface RecorderOptions {
@@ -125,7 +126,8 @@ export class Recorder {
     this.former?.add(event);
     const fields = this.hash && structuredFieldsOf(event);
     if (fields && fields !== event) this.hash?.add(jsonBytes(fields));
-    const line = eventBytes(event, this.options.hasOwnSteps);
+    const stored = file ? eventWithoutSecrets(event) : event;
+    const line = eventBytes(stored, this.options.hasOwnSteps);
     if (fields === event) this.hash?.add(line);
     if (!file) return;
     try {
@@ -133,6 +135,6 @@ export class Recorder {
     } catch (error) {
       this.fail(error);
     }
-    if (!this.hasFailed) this.options.onStored?.(event, line.length);
+    if (!this.hasFailed) this.options.onStored?.(stored, line.length);
   }
 }

@@ -9,6 +9,7 @@ import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { comparePrograms } from '../../core/kernel/program-hash.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
+import { hideSecretsIn } from '../../core/secrets/hide-secrets.js';
 import { programOf } from '../../guests/hosting/programs.js';
 import { wasBroken } from '../../results/store/assertion-tally.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -31,7 +32,7 @@ export function configurationOf({ system, systemOptions, options }: RunPlan): No
     const sanitizers = image ? [] : sanitizersIn(resolve(programOf(system, systemOptions).file));
     return {
       // Another checkout of the same project has the same command line.
-      commandLine: words.map((word) => word.replaceAll(`${process.cwd()}/`, './')),
+      commandLine: hideSecretsIn(words).map((word) => word.replaceAll(`${process.cwd()}/`, './')),
       hash: hashOfSettings(system, systemOptions).slice(0, 16),
       ...(sanitizers.length > 0 && { sanitizers }),
     };

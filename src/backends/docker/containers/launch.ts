@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
+import { secretsIn } from '../../../core/secrets/find-secrets.js';
+import { rememberSecrets } from '../../../core/secrets/hide-secrets.js';
 import type { EnvVariables, ExecOptions } from '../engine/execution.js';
 import { borrowedProgram, inBorrowedShell, ownDiskCommand, SOURCE_SHELL_FUNCTIONS } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
@@ -47,7 +49,9 @@ export class ContainerLaunch {
   constructor(
     private readonly spec: Spec,
     private readonly image: ImageSettings,
-  ) {}
+  ) {
+    rememberSecrets(secretsIn(image.Env));
+  }
 
   get serverUser(): string {
     return this.spec.foreign ? (this.spec.foreign.user ?? this.image.User ?? '') : SERVER_USER;

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { SHARE_ENV } from 'node:worker_threads';
 import type { Piscina } from 'piscina';
 import { workerArgumentsOf } from '../../../core/modules/start-worker.js';
 
@@ -12,6 +13,8 @@ export function startThreads<Job, Result>(limits: ConstructorParameters<typeof P
     filename: url.href,
     ...flags,
     ...limits,
+    // An option's secret is kept in a variable, which any thread may set.
+    env: SHARE_ENV,
     atomics: 'disabled',
     recordTiming: false,
   });

@@ -1,10 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the variables of Compose
-import { mkdirSync, writeFileSync } from 'node:fs';
+
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { newAdapter } from '../../../../src/cli/templates/new-adapter.js';
 import { withOptions } from '../../../../src/core/contracts/adapter/by-options.js';
 import { companionsOf } from '../../../../src/core/contracts/adapter/companions.js';
+import { nodeTraitsOf } from '../../../../src/core/contracts/node-traits.js';
+import type { System } from '../../../../src/core/contracts/system.js';
 import { clusterOf } from '../../../../src/run/compose/cluster.js';
 import composeSystem from '../../../../src/run/compose/compose.js';
 import { readProject } from '../../../../src/run/compose/project.js';
@@ -458,6 +461,66 @@ describe('a file', () => {
 });
 
 describe('the adapter', () => {
+  const WITH_VARIABLES = {
+    'c.yml': `services:
+  db:
+    image: registry/db:\${TAG:-7}
+    command: serve \${FLAGS} && tell \${WORD}
+    env_file: db.env
+    environment:
+      - PLAIN=visible
+      - OF_DOTENV=pre-\${WORD}
+      - INHERITED
+      - DB_PASSWORD=made-up-literal
+    healthcheck: { test: [CMD, ping, -x, '\${OF_SHELL}'] }
+    post_start: [{ command: [greet, '\${WORD}'] }]
+    secrets: [seal]
+secrets: { seal: { environment: SEAL } }`,
+    '.env': 'FLAGS=--a made-up-flag\nWORD=made-up-word\nSEAL=made-up-seal',
+    'db.env': 'OF_FILE=made-up-entry',
+  };
+
+  async function generated(): Promise<{ source: string; folder: string; load(): Promise<System> }> {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('OF_SHELL', 'made-up-check').stubEnv('INHERITED', 'made-up-inherited');
+    const folder = folderWith(WITH_VARIABLES);
+    const { source } = newAdapter('mine', { compose: 'c.yml' }, folder);
+    mkdirSync(join(folder, 'systems'));
+    writeFileSync(join(folder, 'systems/mine.ts'), source);
+    return { source, folder, load: async () => (await import(join(folder, 'systems/mine.ts'))).default };
+  }
+
+  it('copies no value of a variable and no secret, and reads them when it is loaded', async () => {
+    const { source, folder, load } = await generated();
+    expect(source).not.toContain('made-up');
+    expect(source).toContain("PLAIN: 'visible'");
+    writeFileSync(join(folder, '.env'), 'FLAGS=--b c\nWORD=later\nSEAL=wax\nTAG=8');
+    const { image } = nodeTraitsOf(await load());
+    expect(image).toMatchObject({
+      image: { name: 'registry/db:8' },
+      perNode: { n1: { postStart: [{ command: ['greet', 'later'] }] } },
+    });
+    expect(image?.command({ id: 'n1', nodes: ['n1'], options: {} })).toMatchObject({
+      command: ['serve', '--b', 'c'],
+      env: {
+        OF_FILE: 'made-up-entry',
+        OF_DOTENV: 'pre-later',
+        INHERITED: 'made-up-inherited',
+        DB_PASSWORD: 'made-up-literal',
+      },
+      files: { '/run/secrets/seal': 'wax' },
+    });
+  });
+
+  it.each([
+    ['.env', 'needs a value for FLAGS and WORD'],
+    ['db.env', 'needs the variable OF_FILE of the service db'],
+  ])('says what it lacks without %s', async (file, message) => {
+    const { folder, load } = await generated();
+    rmSync(join(folder, file));
+    await expect(load()).rejects.toThrow(message);
+  });
+
   it("has the nodes' stop signal and grace period, and names those of other services as left out", () => {
     const db = { image: 'postgres:17', stop_signal: 'INT', stop_grace_period: '1m30s', deploy: { replicas: 3 } };
     const folder = folderWith({ 'c.yml': JSON.stringify({ services: { db, tool: { image: 'i', stop_signal: 3 } } }) });
@@ -542,7 +605,7 @@ services:
       'secrets: { s: { environment: KEY } }\nservices: { a: { image: i, secrets: [{ source: s, mode: 0400 }] } }';
     const folder = folderWith({ 'compose.yml': compose, '.env': 'KEY=word' });
     expect(newAdapter('mine', { compose: folder }, folder).source).toMatch(
-      /'\/run\/secrets\/s': 'word'.*'\/run\/secrets\/s': 0o400/s,
+      /'\/run\/secrets\/s': compose\.file\('a', '\/run\/secrets\/s'\).*'\/run\/secrets\/s': 0o400/s,
     );
   });
 

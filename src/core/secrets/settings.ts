@@ -1,0 +1,61 @@
+/** The last word of a name that holds a password. Some are joined to the word before, as in `PGPASSWORD` and `requirepass`. */
+const PASSWORD =
+  /(passw(or)?ds?|passphrase|passcode|secrets?|credentials?|(api|access|secret|private|master|auth)key)$|^(require|store|key|db|root|admin|user)?pass$|^(masterauth|creds)$/;
+
+/** The word before `key` if that is no key of a store. */
+const KIND_OF_KEY =
+  /^(api|access|account|secret|private|master|auth|encrypt(ion)?|signing|license|shared|hmac|jwt|session|gossip)$/;
+
+/** Words that may follow, and leave a password a password. */
+const SUFFIX = /^(\d+|base|b|hash|hex|value|data|prod(uction)?|staging|dev|test|old|new)$/;
+
+/** A name with one of these says something about a secret, or is of a public value. */
+const NOT_SECRET = /^(public|pub|gpg|pgp|fencing|fence|initial|sha|checksum|fingerprint)$/;
+const LAST_NOT_SECRET = /^(file|path|dir|folder|name|id|url|uri|type|method|provider|class|algorithm)$/;
+
+/** Switches, names of methods, and what stands in for a value. */
+const NO_VALUE =
+  /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt\b.*|string|[01]|\W+|x+|<.*>|\[.*\]|%\w|\$[({]?[A-Z_a-z]\w*[)}]?|\$\{.*\}|\{\{.*|secret\(\w+\)?)$/is;
+const PATH =
+  /^((\.{0,2}|~)\/[\w.@-]{1,24}(\/[\w.@-]+)*\/?|[\w./${}-]+\.(pem|key|crt|txt|json|ya?ml|conf|jks|p12|env))$/;
+
+/**
+ * Whether the value of a variable, an option or a setting is a secret.
+ *
+ * @example
+ * isSecretSetting('dbPassword', 'hunter2'); // true
+ * isSecretSetting('DB_PASSWORD_FILE', '/run/secrets/db'); // false
+ * isSecretSetting('--initial-cluster-token', 'etcd-1'); // false
+ */
+export function isSecretSetting(name: string, value: string): boolean {
+  if (value === '' || isPlaceholder(value) || (PATH.test(value) && !/[a-z][A-Z].*\d|\d.*[a-z][A-Z]/.test(value)))
+    return false;
+  const all = wordsOf(name);
+  const words = all.slice(0, all.findLastIndex((word) => !SUFFIX.test(word)) + 1);
+  const [last = '', before] = words.toReversed();
+  if (LAST_NOT_SECRET.test(last)) return false;
+  if (PASSWORD.test(last)) return !(last === 'pass' && !before && /^\d+$/.test(value));
+  if (words.some((word) => NOT_SECRET.test(word))) return false;
+  if (before !== undefined && /^(pwd|pw)$/.test(last)) return true;
+  if (last === 'key' && KIND_OF_KEY.test(before ?? '')) return true;
+  // A lock's token is a number.
+  if (last.endsWith('token')) return !/^-?[\d.,]+$/.test(value);
+  if (before === 'erlang' && last === 'cookie') return true;
+  if (/^(auth|authorization)$/.test(last) && /\d|\S{16}/.test(value)) return true;
+  // In a log, `key=…` is a key of the store.
+  const isKey = last === 'key' && before !== undefined && /^(-|[^a-z]+$)/.test(name);
+  const isHinted = words.some((word) => PASSWORD.test(word) || /^(token|cookie|salt|encrypt)$/.test(word));
+  return (isKey || isHinted) && looksRandom(value);
+}
+
+export function isPlaceholder(value: string): boolean {
+  return NO_VALUE.test(value);
+}
+
+function looksRandom(value: string): boolean {
+  return /^[\w+/=.-]{16,}$/.test(value) && /\d/.test(value) && /[a-z]/i.test(value);
+}
+
+function wordsOf(name: string): string[] {
+  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? []).map((word) => word.toLowerCase());
+}

@@ -1,0 +1,167 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the variables of a shell
+import { generateKeyPairSync } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import {
+  hideSecrets,
+  hideSecretsIn,
+  hideSecretsInLines,
+  rememberSecrets,
+} from '../../../../src/core/secrets/hide-secrets.js';
+import { withoutSecrets, withReferences, withSecrets } from '../../../../src/core/secrets/references.js';
+import { secretKindOf } from '../../../../src/core/secrets/secret-files.js';
+import { isSecretSetting } from '../../../../src/core/secrets/settings.js';
+
+const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+const PEM = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+const PUBLIC_PEM = String(publicKey.export({ type: 'spki', format: 'pem' }));
+const RANDOM = 'q8Zr4mT1x9Lw2Kd7Vb3n';
+
+describe('a setting', () => {
+  it.each([
+    ...['DB_PASSWORD', 'PGPASSWORD', 'MYSQL_PWD', 'dbPass', '--requirepass', 'client.secret', 'API_KEY', 'apikey'],
+    ...['GITHUB_TOKEN', 'SECRET_KEY_BASE', 'AWS_SECRET_ACCESS_KEY', 'PASSWORD_2', 'RABBITMQ_ERLANG_COOKIE'],
+    'OPENSEARCH_INITIAL_ADMIN_PASSWORD',
+  ])('named %s is a secret', (name) => {
+    expect(isSecretSetting(name, 'madeup')).toBe(true);
+  });
+
+  it.each([
+    ['PWD', 'work'],
+    ['DB_PASSWORD_FILE', 'db'],
+    ['TLS_PRIVATE_KEY', '/etc/tls/key.pem'],
+    ['ALLOW_EMPTY_PASSWORD', 'yes'],
+    ['PASSWORD', '${OTHER}'],
+    ['--initial-cluster-token', RANDOM],
+    ['--auth-token', 'simple'],
+    ['token', '17'],
+    ['key', RANDOM],
+    ['range_key', RANDOM],
+    ['GPG_KEY', 'A035C8C19219BA821ECEA86B64E628F8D684696D'],
+    ['STRIPE_KEY', 'short'],
+    ['bypass', 'cache'],
+  ])('%s=%s is none', (name, value) => {
+    expect(isSecretSetting(name, value)).toBe(false);
+  });
+
+  it('with a vague name is a secret if its value looks random', () => {
+    expect(isSecretSetting('STRIPE_KEY', RANDOM)).toBe(true);
+  });
+});
+
+describe('a text', () => {
+  it.each([
+    'dial postgres://app:%@db:5432/x',
+    'redis://:%@n1',
+    'start --id 1 --password % --v',
+    'start --db-password=% -x',
+    'java -Dstore.password=% -jar a.jar',
+    '{"level":"info","apiKey":"%","n":1}',
+    '{"msg":"{\\"password\\":\\"%\\"}"}',
+    'Server=db;Password=%;Pooling=no',
+    'GET /x?access_token=%&page=2',
+    'OPTIONS=--token=%',
+    'requirepass %',
+    '  password: %',
+    'Config{User:app Password:%}',
+    'Authorization: Bearer %',
+    'curl -u app:% n1',
+    '<password>%</password>',
+  ])('loses the secret in %s', (form) => {
+    expect(hideSecrets(form.replace('%', 'made-up-1'))).toBe(form.replace('%', '***'));
+  });
+
+  it.each([
+    'invalid password: access denied',
+    'lock granted, token=42 key=abc',
+    'the fencing token: 1700000000 is stale',
+    'http://n1:2380,n2=http://n2:2380 as user@host',
+    'docker run --user 1000:1000',
+    'the Bearer token is missing',
+    'expected "-----BEGIN PRIVATE KEY-----"',
+  ])('stays as it is: %s', (text) => {
+    expect(hideSecrets(text)).toBe(text);
+  });
+
+  it('loses a remembered secret without its name, but no common word', () => {
+    rememberSecrets(['made+up+2', 'postgres']);
+    expect(hideSecrets('postgres got made+up+2')).toBe('postgres got ***');
+  });
+
+  it('loses a key that spans lines of a log, and keeps its lines', () => {
+    const lines = hideSecretsInLines(['before', ...PEM.trim().split('\n'), 'after']);
+    expect(lines.filter((line) => !line.startsWith('-----'))).toEqual(['before', '***', '***', '***', 'after']);
+  });
+
+  it('is searched in linear time', () => {
+    for (const unit of ['token', 'key=', 'pass="', '://a:', '--key ', ' ', 'eyJ-'])
+      expect(hideSecrets(`auth ${unit.repeat(20_000)}`).length).toBeGreaterThan(0);
+  });
+});
+
+it('a command line loses the word after the flag of a secret', () => {
+  expect(hideSecretsIn(['db', '--password', 'two words', '--ask-password', '--id', '1'])).toEqual([
+    ...['db', '--password', '***', '--ask-password', '--id', '1'],
+  ]);
+});
+
+describe('a reference', () => {
+  it('stands for a secret, and gives it back', () => {
+    const variables = {};
+    const value = 'pg://a:made-up-3@n1 pg://a:made-up-4@n2';
+    const stored = withReferences('dbUrl', value, variables);
+    expect(stored).toBe('pg://a:secret(ASSAY_SECRET_DB_URL)@n1 pg://a:secret(ASSAY_SECRET_DB_URL_2)@n2');
+    expect(withReferences('dbUrl', stored, variables)).toBe(stored);
+    expect(withSecrets({ dbUrl: stored }, variables, 'db')).toEqual({ dbUrl: value });
+    expect(withoutSecrets('dbUrl', stored)).toBe(withoutSecrets('dbUrl', value));
+    expect(() => withSecrets({ dbUrl: stored }, {}, 'db')).toThrow('"dbUrl" of db needs a secret');
+  });
+
+  it('names the variable that already has the secret', () => {
+    expect(withReferences('password', 'app', { USER: 'app', DB_PASSWORD: 'app' })).toBe('secret(DB_PASSWORD)');
+  });
+});
+
+describe('a file', () => {
+  it.each([
+    ['/p/anything', PEM],
+    ['/p/both.pem', PUBLIC_PEM + PEM],
+    ['/p/account.json', JSON.stringify({ k: PEM })],
+    ['/p/der', privateKey.export({ type: 'pkcs8', format: 'der' }).toString('latin1')],
+    ['/p/jwk', JSON.stringify(privateKey.export({ format: 'jwk' }))],
+    ['/p/cluster.yaml', `data: ${Buffer.from(PEM).toString('base64')}`],
+    ['/p/server', `\x7fELF\0${PEM}\0`],
+    ['/p/.env', 'A=1'],
+    ['/p/.env.production', 'A=1'],
+    ['/p/db.env', 'A=1'],
+    ['/p/gossip.key', 'x'],
+    ['/p/store.p12', '\0'],
+    ['/home/u/.aws/credentials', 'x'],
+    ['/run/secrets/db', 'x'],
+    ['/p/db_password.txt', 'x'],
+    ['/p/settings', 'export DB_PASSWORD=madeup'],
+    ['/p/server.toml', '[auth]\ntoken = "madeup"'],
+    ['/p/server.py', 'PASSWORD = "made-up-5"'],
+    ['/etc/shadow', `root:$6$${RANDOM}$${RANDOM}:1:`],
+  ])('%s is left out', (path, content) => {
+    expect(secretKindOf(path, [content])).toBeDefined();
+  });
+
+  it.each([
+    ['/p/cert.pem', PUBLIC_PEM],
+    ['/p/public.key', PUBLIC_PEM],
+    ['/p/public.der', publicKey.export({ type: 'spki', format: 'der' }).toString('latin1')],
+    ['/p/truststore.jks', '\0'],
+    ['/p/.env.example', 'DB_PASSWORD='],
+    ['/p/.env', ''],
+    ['/p/server', '\x7fELF\0-----BEGIN PRIVATE KEY-----\0password=wrong'],
+    ['/p/secrets.py', 'password = read()\ntoken = next(tokens)\nlabel = {"password": "Your password"}'],
+    ['/p/start.sh', 'exec db --password "$DB_PASSWORD"'],
+    ['/etc/redis.conf', '# requirepass foobared\nport 1'],
+    ['/etc/passwd', 'root:x:0:0:root:/root:/bin/bash'],
+    ['/etc/nsswitch.conf', 'passwd: files\nshadow: files'],
+    ['/etc/shadow', 'root:*:19000:0:99999:7:::'],
+    ['/usr/lib/x86_64-linux-gnu/libgnutls.so.30', `\x7fELF\0${PEM}`],
+  ])('%s is packed', (path, content) => {
+    expect(secretKindOf(path, [content])).toBeUndefined();
+  });
+});
