@@ -6,8 +6,8 @@ import { defaultMachinesOf } from '../build/machines.js';
 import type { BuildRequest } from '../cluster.js';
 import { optionSetsOf } from '../upgrades.js';
 import { companionImages } from './companion-image.js';
+import { digestOfImage } from './containers/image-digest.js';
 import { exportImage } from './containers/image-export.js';
-import { imageId } from './containers/image-pull.js';
 import { serverImageOf } from './containers/images.js';
 import type { Engine } from './engine/engine.js';
 import { serverTraitsOf } from './server.js';
@@ -24,7 +24,9 @@ export async function buildInDocker(engine: Engine, wanted: BuildRequest): Promi
     if (met.has(JSON.stringify(image))) continue;
     met.add(JSON.stringify(image));
     const { tag } = own?.server ?? (await serverImageOf(engine, system.name, image, onProgress));
-    const digest = ((await imageId(engine, tag)) ?? tag).replace(/^.*:/, '');
+    const digest = digestOfImage(
+      await engine.ask(`inspect the image ${tag}`, (docker) => docker.getImage(tag).inspect()),
+    );
     // The archive of one file is its text between a header and padding.
     const packageList = async (): Promise<string> =>
       (await exportImage(engine, tag, text, DPKG_STATUS_FILE)).replace(/^.*\0(?=Package)|\0+$/g, '');

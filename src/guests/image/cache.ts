@@ -10,7 +10,7 @@ import { makeFolder } from '../../core/reading/files.js';
 export interface ImageSettings {
   /** Name and tag, for the report. */
   readonly name: string;
-  /** The engine's id of the image, in hexadecimal digits. */
+  /** A hash of its layers and configuration, in hexadecimal digits. */
   readonly digest: string;
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];

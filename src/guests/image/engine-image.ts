@@ -1,4 +1,5 @@
 import { thisArchitecture } from '../../backends/architecture.js';
+import { digestOfImage } from '../../backends/docker/containers/image-digest.js';
 import { adviceOnPlatform } from '../../backends/docker/containers/image-platform.js';
 import { serverImageOf } from '../../backends/docker/containers/images.js';
 import type { ImageSettings as ImageConfig } from '../../backends/docker/containers/launch.js';
@@ -23,9 +24,8 @@ export async function describeImage(
   onProgress: (text: string) => void,
 ): Promise<ImageDescription> {
   const { tag } = await serverImageOf(engine, system, image, onProgress);
-  const { Id, Config, Os, Architecture } = await engine.ask('describe an image', (docker) =>
-    docker.getImage(tag).inspect(),
-  );
+  const inspected = await engine.ask('describe an image', (docker) => docker.getImage(tag).inspect());
+  const { Config, Os, Architecture } = inspected;
   const wanted = `linux/${thisArchitecture()?.go}`;
   if (`${Os}/${Architecture}` !== wanted) {
     throw new AssayError(
@@ -36,7 +36,7 @@ export async function describeImage(
   }
   return {
     name: tag,
-    digest: Id.replace(/^.*:/, ''),
+    digest: digestOfImage(inspected),
     entrypoint: [Config.Entrypoint ?? []].flat(),
     command: Config.Cmd ?? [],
     env: Object.fromEntries((Config.Env ?? []).map((pair) => pair.split(/=(.*)/s, 2))),

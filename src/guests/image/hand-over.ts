@@ -50,7 +50,7 @@ export async function handOverImages(
       if (await receive(folder)) continue;
       onProgress(`unpacking the image ${described.name}`);
       await announcingBuild(`unpacking the image ${described.name} for the simulator`, () =>
-        exportImage(engine, described.digest, (archive) => pipeline(archive, createWriteStream(join(folder, ARCHIVE)))),
+        exportImage(engine, described.name, (archive) => pipeline(archive, createWriteStream(join(folder, ARCHIVE)))),
       );
       if (!(await receive(folder)))
         throw new AssayError(

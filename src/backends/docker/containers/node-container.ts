@@ -22,6 +22,7 @@ import { DATA_DIR, initialNodeFiles, type ThirdPartyServer, thirdPartyImageFolde
 import { COMMAND_OVERRIDE_FILE, commandScript } from './helpers.js';
 import { ContainerLaunch, IDLE_COMMAND, type ImageSettings } from './launch.js';
 import { logLines } from './log-lines.js';
+import { openFileLimits } from './open-files.js';
 import { EMPTY_DISK_IMAGE, OWN_DISK_SCRIPT } from './own-disk.js';
 import { sdkFolderOf } from './sdk-collector.js';
 import { type DownOrPaused, type ProcessState, ServerProcess, type UnexpectedExit } from './server-process.js';
@@ -282,6 +283,7 @@ export class NodeContainer {
         Init: true,
         // A large size costs no memory until it is used. By default, Linux gives /dev/shm half of the machine's memory.
         ShmSize: SHARED_MEMORY_BYTES,
+        Ulimits: await openFileLimits(this.engine, this.sidecar),
         // Limits the log, so that a server cannot fill the disk. The kept part is saved with the run.
         LogConfig: { Type: 'json-file', Config: { 'max-size': '20m', 'max-file': '1' } },
       },
