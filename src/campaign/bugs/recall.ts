@@ -7,7 +7,7 @@ import { emptyNightLog, type NightLog } from '../../results/store/night-log.js';
 import { currentCommit } from './git.js';
 
 /** What a night hunts. The commit counts only where Assay has no hash of the program. */
-export type Hunted = Pick<HuntMemory, 'programHash' | 'commit' | 'flags'>;
+export type Hunted = Pick<HuntMemory, 'programHash' | 'harnessHash' | 'commit' | 'flags'>;
 
 export function huntedBy(
   { hunt, search, backends }: Pick<CampaignRecord, 'hunt' | 'search' | 'backends'>,
@@ -15,7 +15,7 @@ export function huntedBy(
 ): Hunted {
   const { workload, nodes, nemeses, without, withTraitors, posixDisk } = search ?? {};
   const flags = JSON.stringify({ backend: backends[0], workload, nodes, nemeses, without, withTraitors, posixDisk });
-  return { programHash: hunt?.programHash, commit, flags };
+  return { programHash: hunt?.programHash, harnessHash: hunt?.harnessHash, commit, flags };
 }
 
 /** The log with which a hunt begins. Undefined for one without a memory. */
@@ -49,5 +49,9 @@ export function memoryFor(memory: HuntMemory, hunted: Hunted): HuntMemory {
     return { ...memory, ...hunted, build: memory.build + 1, played: {}, sources: {}, episodes: [] };
   const program = comparePrograms(memory.programHash, hunted.programHash);
   const hasChanged = program === 'unknown' ? memory.commit !== hunted.commit : program === 'changed';
-  return { ...memory, ...hunted, build: memory.build + Number(hasChanged) };
+  return {
+    ...memory,
+    ...hunted,
+    build: memory.build + Number(hasChanged || memory.harnessHash !== hunted.harnessHash),
+  };
 }

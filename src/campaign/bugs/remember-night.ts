@@ -27,10 +27,11 @@ const PASSED_ON = ' passed on ';
 
 /**
  * The name under which a case counts as played once it has passed. A pass earns ticks, so it counts only for the same
- * options and the same compose file, which the memory's `build` does not tell apart.
+ * options and the same compose file, which the memory's `build` does not tell apart. A resumed night keeps its `build`
+ * even after a change of the adapter.
  */
 export function passedCaseName(name: string, { hunt, search }: Pick<CampaignRecord, 'hunt' | 'search'>): string {
-  const tested = hash53(JSON.stringify([hunt?.programHash, search?.systemOptions]));
+  const tested = hash53(JSON.stringify([hunt?.programHash, hunt?.harnessHash, search?.systemOptions]));
   return `${CASE_TRIED}${name}${PASSED_ON}${tested.toString(36)}`;
 }
 

@@ -1,6 +1,6 @@
 // What a certification would test right now: the program, the adapter and the other plugins.
 import { buildPartsOf, type CodeHashes, hashOfBuild } from '../../backends/build/build.js';
-import { memoizeByFile } from '../../backends/build/file-hashes.js';
+import { hashOfValue, memoizeByFile } from '../../backends/build/file-hashes.js';
 import { importedModulesOf } from '../../backends/build/modules.js';
 import { hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -37,6 +37,12 @@ export async function buildOfCampaign(given: Certified, catalogue: Catalogue): P
     if (build) Object.assign(parts, build, { [`${WHOLE_PROGRAM_PREFIX} ${name}`]: hashOfBuild(build) });
   }
   return { ...parts, "the nodes' command line or configuration": hashOfSettings(system, systemOptions) };
+}
+
+/** Covers what decides a run beside the program: the adapter, the other plugins, the nodes' settings, and Assay itself. */
+export async function hashOfHarness(given: Omit<Certified, 'backends'>, catalogue: Catalogue): Promise<string> {
+  const parts = await buildOfCampaign({ ...given, backends: [] }, catalogue);
+  return hashOfValue([hashOfBuild(parts), assayBuild().hash]).slice(0, 16);
 }
 
 /** Performs a run, and looks at its build before and after it. A node that restarts loads its code again. */

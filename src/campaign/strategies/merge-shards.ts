@@ -110,7 +110,10 @@ export async function mergeShards(
   const bugs = await mergeBugStates(parts, bugFolder);
   const joined = rules.merge?.(parts, missing.length === 0);
   // The shards of a hunt may have tested different builds. A case counts only for the build that the record names.
-  const ofBuild = parts.filter(({ hunt }) => !differsAtAll(hunt?.programHash, joined?.hunt?.programHash));
+  const ofBuild = parts.filter(
+    ({ hunt }) =>
+      !differsAtAll(hunt?.programHash, joined?.hunt?.programHash) && hunt?.harnessHash === joined?.hunt?.harnessHash,
+  );
   const whole = {
     ...first.campaign,
     ...joinedRuns(parts),

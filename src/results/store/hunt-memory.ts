@@ -36,9 +36,10 @@ export const huntMemorySchema = z.object({
   nights: natural,
   /** Names the last night, so that one which is resumed or merged again is not added twice. */
   lastNight: z.string(),
-  /** How often the program has changed, and its last hash and commit. */
+  /** How often the program or its harness has changed, and their last hashes and commit. */
   build: natural,
   programHash: z.string().optional(),
+  harnessHash: z.string().optional(),
   commit: z.string().optional(),
   /** The last night's flags that decide which faults its runs may have. */
   flags: z.string(),

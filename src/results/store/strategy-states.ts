@@ -128,6 +128,8 @@ export const huntStateSchema = z.object({
    */
   programHash: z.string().optional(),
   changedAfter: natural.optional(),
+  /** The hash of the adapter, the other plugins, the nodes' settings and Assay, with which the suite's cases were played. */
+  harnessHash: z.string().optional(),
   /** The individual measurements. `timing` is their median. */
   measured: z.array(calibrationSchema).optional(),
   /** Runs in which a checker warned. Later runs are variations of them. `sign` is a hash of the kinds of warning. */

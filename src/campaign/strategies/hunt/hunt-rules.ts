@@ -67,7 +67,8 @@ export const HUNT_RULES: CampaignRules = {
     const commands = states.flatMap((state) => state.commands ?? []);
     const closed = commands.reduce((sum, each) => sum + each.closed, 0);
     const timing = states.find((state) => state.timing)?.timing;
-    const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
+    const { programHash, harnessHash, changedAfter } =
+      states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
     const night = joinNightLogs(states.flatMap((state) => state.night ?? []));
     const reach = mergeCoverage(shards.map((shard) => shard.reach));
     const changed = sumOfChangeReach(states.map((state) => state.changed));
@@ -77,6 +78,7 @@ export const HUNT_RULES: CampaignRules = {
         traces: states[0]?.traces,
         ...(timing && { timing }),
         ...(programHash && { programHash }),
+        ...(harnessHash && { harnessHash }),
         ...(changedAfter !== undefined && { changedAfter }),
         ...(scenarios && { classics: scenarios }),
         ...(commands.length > 0 && {

@@ -11,6 +11,7 @@ import { BUILT_IN_SCENARIOS } from '../../../scenarios/index.js';
 import { MEMORY_FLAG, withMemoryFlag } from '../../bugs/memory-flag.js';
 import { beginNight } from '../../bugs/recall.js';
 import { withCalibration } from '../../calibration/calibrate.js';
+import { hashOfHarness } from '../../certificate/current-build.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { untestedEvenSize } from '../../drawing/even-size.js';
@@ -100,11 +101,12 @@ export async function hunt(
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
   const begun = { options: { ...options, seed }, environment, drawer, state, shards };
   const cluster = await clusterOf(begun);
+  const harnessHash = await hashOfHarness(options, catalogue);
+  const hasChanged = state.changedAfter === state.lastRun || state.harnessHash !== harnessHash;
+  state.harnessHash = harnessHash;
   if (!environment.earlier) state.night = beginNight({ ...frame, hunt: state }, environment);
-  // A changed program plays the suite again.
-  const suite = table
-    ? undefined
-    : await Suite.of(drawer, state.changedAfter === state.lastRun ? undefined : frame.conformance);
+  // A changed program or adapter plays the suite again.
+  const suite = table ? undefined : await Suite.of(drawer, hasChanged ? undefined : frame.conformance);
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut, conformance: suite?.state });
   const { search } = record;
   if (search && hasClients) {
