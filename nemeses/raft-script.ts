@@ -1,6 +1,7 @@
 import { BY_LOT, defineNemesis, type FaultKind, faultsOfScript, parseScripts, RAFT_STEPS, z } from 'assay/plugin';
 
-const OTHER_FAULTS = /^(none|(kill|power|pause|remove-member)(\+(?=.)|$))+$/;
+const OTHER_FAULTS = /^(none|(kill|power|pause|disk-slow|remove-member)(\+(?=.)|$))+$/;
+const BY_LOT_FAULTS: readonly FaultKind[] = ['kill', 'power', 'pause'];
 
 export default defineNemesis({
   name: RAFT_STEPS,
@@ -13,29 +14,41 @@ export default defineNemesis({
     name: z.string().min(1).optional().describe('how reports call the script; default: its first step'),
     faults: z
       .string()
-      .regex(OTHER_FAULTS, 'must be none, or some of kill, power, pause and remove-member, joined by +')
+      .regex(OTHER_FAULTS, 'must be none, or some of kill, power, pause, disk-slow and remove-member, joined by +')
       .optional()
       .describe('the faults that it may use beside cuts, such as kill+pause; default: those that the script names'),
     without: z
       .enum(['none', 'recent-names'])
       .default('none')
       .describe('recent-names: a power failure undoes no rename'),
+    rules: z
+      .string()
+      .optional()
+      .describe(
+        'the rules of the specification that it tests, joined by +; it does not pass if a node departs from one',
+      ),
+    unreached: z
+      .enum(['unknown', 'allowed'])
+      .default('unknown')
+      .describe('allowed: the run can be valid although the script does not reach its situation, as in campaigns'),
   }),
   needs({ script, faults }) {
     const ofWays = script === BY_LOT ? [[]] : parseScripts(script).map(faultsOfScript);
     if (faults === undefined) return ['cut', ...new Set(ofWays.flat())];
     const allowed = faults.split('+').filter((kind) => kind !== 'none') as FaultKind[];
     const possible = ofWays.filter((kinds) => kinds.every((kind) => allowed.includes(kind)));
-    const used = script === BY_LOT ? allowed.filter((kind) => kind !== 'remove-member') : possible.flat();
+    const used = script === BY_LOT ? allowed.filter((kind) => BY_LOT_FAULTS.includes(kind)) : possible.flat();
     const named = possible.length > 0 ? used : (ofWays[0] ?? []);
     return ['cut', ...new Set([...named, ...allowed.filter((kind) => kind === 'pause')])];
   },
   essential: 'cut',
   disturbsLeader: false,
-  raftScript: ({ script, name, without }) => ({
+  raftScript: ({ script, name, without, rules, unreached }) => ({
     text: script,
     name,
     damage: without === 'none' ? ['recent-names'] : [],
+    rules: rules?.split('+'),
+    isOptional: unreached === 'allowed',
   }),
   next: () => undefined,
 });

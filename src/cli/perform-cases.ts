@@ -1,4 +1,5 @@
 import { RunDrawer } from '../campaign/drawing/draw-run.js';
+import { requiringScripts } from '../campaign/drawing/draw-steps.js';
 import type { GivenOptions } from '../campaign/drawing/target.js';
 import { Suite, whyNotSteered } from '../campaign/planner/suite.js';
 import { summaryOfRun } from '../campaign/runs/run-summary.js';
@@ -44,12 +45,14 @@ export async function performCases(
   const causes = new Set<string | undefined>();
   for (let [batch] = suite.batchesOf(suite.open()); batch; [batch] = suite.batchesOf(suite.open())) {
     const seed = records.length === 0 ? wanted.seed : hash32(`run ${records.length}`, wanted.seed % 0x1_0000_0000);
-    const options = wanted.withFlags(await suite.runOf(batch, seed));
+    const drawn = await suite.runOf(batch, seed);
+    const options = wanted.withFlags(isSingle ? requiringScripts(drawn) : drawn);
     const record = await runWithProgress(options, environment, session, count(batch.length, 'case'));
     const run = { ...summaryOfRun(record, '', session.signal.aborted), cases: record.cases };
     suite.learn(batch, run);
     // A case that stalls gives its run little to judge, and the table says so.
-    const isExplained = run.doubt?.reason === 'thin-evidence' && !record.error && Boolean(record.cases?.length);
+    const isExplained =
+      !isSingle && run.doubt?.reason === 'thin-evidence' && !record.error && Boolean(record.cases?.length);
     const code = isExplained ? EXIT.valid : exitCodeOfRun(record);
     const isRepeat = causes.has(run.cause);
     if (isSingle || (code !== EXIT.valid && !isRepeat)) printRun(record, environment.store.open(record.id), session);

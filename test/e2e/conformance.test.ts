@@ -1,3 +1,5 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CONFORMANCE_CASES } from '../../src/scenarios/conformance/index.js';
 import { temporaryFolder } from '../support/program.js';
@@ -28,6 +30,25 @@ it('`--scenario conformance` gives each case a result, and the reference fails n
   expect(cases.filter(({ result }) => result === 'failed' || result === 'unplayed')).toEqual([]);
   expect(cases.filter(({ result }) => result === 'passed').length).toBeGreaterThan(cases.length / 3);
   expect(exitCode).toBe(0);
+});
+
+it('a case that is ruled out leaves its own run unknown', async () => {
+  const { stdout, exitCode } = await command('run raft --pre-vote false --scenario late-pre-vote');
+  expect(stdout).toMatch(/^late-pre-vote .* ruled out$/m);
+  expect(exitCode).toBe(2);
+});
+
+it('a scenario whose script stalls is unknown, and names the step', async () => {
+  const folder = temporaryFolder();
+  mkdirSync(join(folder, 'scenarios'));
+  writeFileSync(
+    join(folder, 'scenarios/stalls.ts'),
+    `import { defineScenario, raftSteps } from 'assay/plugin';
+     export default defineScenario({ name: 'stalls', steps: raftSteps('S1 commits 1 with S2; S3 is elected by S2') });`,
+  );
+  const { stdout, exitCode } = await quickAssay(folder, ['run', 'raft', '--scenario', 'stalls']);
+  expect(stdout.replace(/\s+/g, ' ')).toContain('stalled at "S3 is elected by S2"');
+  expect(exitCode).toBe(2);
 });
 
 it('Docker cannot stage the cases, and names the simulator', async () => {

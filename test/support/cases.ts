@@ -18,7 +18,7 @@ type Cluster = Pick<RunOptions, 'system'> & Partial<RunOptions>;
 export function caseSteps(name: string): Steps {
   const found = CONFORMANCE_CASES.find((each) => each.name === name);
   if (!found) throw new Error(`there is no case ${name}`);
-  return stepsOfCase(found, ['kill', 'power', 'pause', 'remove-member']);
+  return stepsOfCase(found, ['kill', 'power', 'pause', 'disk-slow', 'remove-member']);
 }
 
 export function playSteps(

@@ -1,6 +1,8 @@
+import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { type Range, type ScenarioStep, type Steps, withNemesisOptions } from '../../core/contracts/scenario-steps.js';
 import type { Random } from '../../core/kernel/random.js';
 import { AT_OWN_CODE } from '../../core/ports/functions.js';
+import type { RunOptions } from '../../results/store/run-record.js';
 import { drawLogUniform, formatMs } from './option-space.js';
 
 export interface TimeScaling {
@@ -28,7 +30,17 @@ export function drawNemesis(
     return [option, formatMs(Math.min(longestMs, tempo * range(value)))];
   });
   const pace = { duration: formatMs(durationMs), interval: formatMs(intervalMs) };
-  return { name, options: { ...Object.fromEntries(drawn), ...pace }, durationMs, intervalMs };
+  const ofScript = name === RAFT_STEPS && { unreached: 'allowed' };
+  return { name, options: { ...Object.fromEntries(drawn), ...pace, ...ofScript }, durationMs, intervalMs };
+}
+
+/** Makes a drawn run unknown if a script does not reach its situation. In a campaign, that only costs ticks. */
+export function requiringScripts(run: RunOptions): RunOptions {
+  const nemeses = run.nemeses.map(({ name, options }) => {
+    const { unreached: _, ...others } = options;
+    return { name, options: name === RAFT_STEPS ? others : options };
+  });
+  return { ...run, nemeses };
 }
 
 /** The steps that an episode plays. */

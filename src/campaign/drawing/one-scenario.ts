@@ -13,7 +13,7 @@ import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { checkedScenario } from './checked-scenario.js';
 import { chosenEntryFor } from './chosen-nemeses.js';
 import { RunDrawer } from './draw-run.js';
-import { drawNemesis } from './draw-steps.js';
+import { drawNemesis, requiringScripts } from './draw-steps.js';
 import { type ClusterShape, CONFORMANCE, variantsOf } from './scenario-table.js';
 import type { GivenOptions } from './target.js';
 import { usersScenariosOf } from './users-plugins.js';
@@ -56,7 +56,7 @@ export async function drawNamedScenario(
   // A wrong flag is not the scenario's fault.
   await planRun(drawer.target.plain(seed), catalogue);
   const run = await drawWhole(scenario, drawer, seed);
-  if (run) return withinDefaults(run, drawer.target.system);
+  if (run) return requiringScripts(withinDefaults(run, drawer.target.system));
   throw new AssayError(
     'unsupported',
     `${givenOptions.system} in ${drawer.target.backend} cannot play the scenario "${scenario.name}": ${await obstacleTo(scenario, drawer)}`,

@@ -6,6 +6,7 @@ import type { Workload } from '../../core/contracts/workload.js';
 import { clamp } from '../../core/kernel/bounds.js';
 import { count } from '../../core/kernel/count.js';
 import { Random } from '../../core/kernel/random.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { findPlugin } from '../../run/catalogue/catalogue.js';
@@ -60,6 +61,15 @@ export async function steeredRun(
   const { run } = await withEpisodes(limited || calm, episodes, possible);
   // The results of the scripts are their evidence.
   return { ...run, nemeses: run.nemeses.filter(({ options }) => options.until !== 'evidence') };
+}
+
+/** Says which feature the server lacks for these faults: changes of members, or a durable state. Undefined if none. */
+export async function missingFeatureFor(needs: readonly FaultKind[], drawer: RunDrawer): Promise<string | undefined> {
+  const { system } = drawer.target;
+  if (needs.includes('remove-member') && !system.changeMembership) return 'the adapter cannot change the members';
+  const possible = await drawer.possible();
+  const crash = needs.find((kind) => hasTrait(kind, 'kills') && !possible.tolerates(kind));
+  return crash && `${system.name} is not expected to tolerate ${crash}`;
 }
 
 /** Why the cluster cannot have the steps. Undefined if it can. */

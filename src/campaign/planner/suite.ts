@@ -11,7 +11,7 @@ import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
 import { CONFORMANCE_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import { CONFORMANCE, isLeftOut, LOT_SOURCE } from '../drawing/scenario-table.js';
-import { getsTinyLimits, obstacleToSteps, steeredRun } from '../drawing/steered-runs.js';
+import { getsTinyLimits, missingFeatureFor, obstacleToSteps, steeredRun } from '../drawing/steered-runs.js';
 import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
 
 /** A start of the cluster is costly, but a violation costs the later cases of its run their results. */
@@ -57,16 +57,16 @@ export class Suite {
     const playable: ConformanceCase[] = [];
     for (const each of cases) {
       const { name, rule, section } = each;
-      const reason = !obstacle && (await obstacleToSteps({ ...each, steps: stepsOfCase(each, faults) }, drawer));
+      const own = !obstacle && (await whyUnplayable(each, faults, drawer));
       const row = { name, rule, section, properties: each.properties.map((key) => PROPERTIES[key].name) };
       const played = stored?.cases.find((other) => other.name === name && other.tries);
-      rows.push(played ?? (reason ? { ...row, result: 'ruled-out', reason } : { ...row, result: 'unplayed' }));
-      if (!obstacle && !reason) playable.push(each);
+      rows.push(played ?? { ...row, ...(own || { result: 'unplayed' }) });
+      if (!obstacle && !own) playable.push(each);
     }
     const isPresumed = stored ? stored.isPresumed : nodeTraitsOf(target.system).program !== undefined || undefined;
-    const state = { ...stored, cases: rows, obstacle, isPresumed };
+    const state = { ...stored, cases: rows, obstacle, isPresumed, noMessages: undefined };
     const suite = new Suite(drawer, state, faults, playable, ofAll ? [] : await lotSizesOf(drawer, faults));
-    if (stored?.noMessages) suite.ruleOutAll();
+    if (stored?.noMessages) suite.giveUpAll();
     return suite;
   }
 
@@ -86,10 +86,12 @@ export class Suite {
 
   /** Those that need a run. */
   open(): ConformanceCase[] {
+    if (this.state.noMessages) return [];
     return this.playable.filter(({ name, nodes }) => {
       if (this.drawer.target.unstartedSizes.has(nodes)) return false;
-      const { result, tries = 0 } = this.rowOf(name);
-      return result === 'unplayed' || (result === 'not-reached' && tries < MOST_TRIES);
+      const { result, tries = 0, departure } = this.rowOf(name);
+      // A second try that happens to keep the rule would not undo a departure.
+      return result === 'unplayed' || (result === 'not-reached' && tries < MOST_TRIES && !departure);
     });
   }
 
@@ -125,7 +127,7 @@ export class Suite {
     if (batch.length === 0)
       state.electionsByLot = results.reduce((sum, { elections }) => sum + elections, state.electionsByLot ?? 0);
     // Nodes that other runs have steered were only silent this time.
-    if (results.length === 0 && all.length > 0 && !wasSteered(state)) this.ruleOutAll();
+    if (results.length === 0 && all.length > 0 && !wasSteered(state)) this.giveUpAll();
     if (state.noMessages || isInterrupted(run)) return;
     const isJudged = verdict !== 'unknown' || HARMLESS_DOUBTS.includes(doubt?.reason);
     const why =
@@ -134,14 +136,20 @@ export class Suite {
         : doubt
           ? `was unknown (${doubt.reason})`
           : 'ended first';
-    const unjudged = { result: 'not-reached', step: undefined, reason: `its run ${why}` } as const;
+    const unjudged = {
+      result: 'not-reached',
+      step: undefined,
+      reason: `its run ${why}`,
+      departure: undefined,
+    } as const;
     for (const { name } of batch) {
       const own = results.find((each) => each.name === name);
       // A case that its run did not get to needs another, unless that run got to none: the next might end alike.
       if (!own && results.length > 0) continue;
-      const { result, step, reason } = own && (isJudged || own.result !== 'passed') ? own : unjudged;
+      const { result, step, reason, departure } = own && (isJudged || own.result !== 'passed') ? own : unjudged;
       const row = this.rowOf(name);
-      Object.assign(row, { result, step, reason: result === 'failed' ? cause : reason, tries: (row.tries ?? 0) + 1 });
+      const tries = (row.tries ?? 0) + 1;
+      Object.assign(row, { result, step, reason: result === 'failed' ? cause : reason, departure, tries });
     }
   }
 
@@ -149,11 +157,23 @@ export class Suite {
     return this.state.cases.find((row) => row.name === name) as CaseRow;
   }
 
-  private ruleOutAll(): void {
-    this.state.noMessages = true;
+  private giveUpAll(): void {
     for (const { name } of this.open())
-      Object.assign(this.rowOf(name), { result: 'ruled-out', step: undefined, reason: NO_MESSAGES });
+      Object.assign(this.rowOf(name), { result: 'not-reached', step: undefined, reason: NO_MESSAGES });
+    this.state.noMessages = true;
   }
+}
+
+/** The result of a case that this cluster cannot play. A flag or a limit rules nothing out. */
+async function whyUnplayable(
+  wanted: ConformanceCase,
+  faults: readonly FaultKind[],
+  drawer: RunDrawer,
+): Promise<Pick<CaseRow, 'result' | 'reason'> | undefined> {
+  const missing = await missingFeatureFor(wanted.needs, drawer);
+  if (missing) return { result: 'ruled-out', reason: missing };
+  const reason = await obstacleToSteps({ ...wanted, steps: stepsOfCase(wanted, faults) }, drawer);
+  return reason ? { result: 'not-reached', reason } : undefined;
 }
 
 /** Why not even the simulator can steer the system. Undefined if it can. */

@@ -88,6 +88,10 @@ export interface NemesisScript {
   readonly name?: string | undefined;
   /** What its power failures do beside losing all unsynced writes. Default: nothing. */
   readonly damage?: readonly PowerDamage[];
+  /** The rules of `spec/raft` that it tests. It does not pass if a node departs from one. Default: none. */
+  readonly rules?: readonly string[] | undefined;
+  /** Whether the run can be valid although the script has not passed. Default: the run is then unknown. */
+  readonly isOptional?: boolean | undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { count } from '../kernel/count.js';
 import { didYouMean } from '../kernel/did-you-mean.js';
 import { AssayError } from '../kernel/errors.js';
 import type { FaultKind } from '../ports/faults.js';
@@ -13,12 +14,14 @@ export const BY_LOT = 'by lot';
 export const SENTENCES = {
   timeOut: 'NODE times out',
   giveUp: 'NODE gives up on its leader',
+  campaignAgain: 'NODE campaigns again',
   reachTerm: 'NODE reaches the term of OTHER',
   reachTermBefore: 'NODE reaches the term before that of OTHER',
   elect: 'NODE is elected by OTHERS',
   electWithShorterLog: 'NODE is elected by OTHERS with a shorter log',
   ask: 'NODE asks OTHERS for a vote',
   askWithLongerLog: 'NODE asks OTHER for a vote with a longer log',
+  askAfterPreVote: 'NODE asks OTHER for a vote after its pre-vote',
   askInTerm: 'NODE asks OTHER for a vote in the term of RIVAL',
   write: 'write COUNT at NODE',
   replicate: 'NODE replicates to OTHERS',
@@ -28,6 +31,7 @@ export const SENTENCES = {
   reject: 'NODE is rejected by OTHER',
   keep: 'NODE keeps OTHER as a follower',
   commit: 'NODE commits COUNT with OTHERS',
+  commitBatch: 'NODE commits almost a batch with OTHERS',
   heartbeat: 'NODE sends a heartbeat',
   onlyHeartbeats: 'NODE sends only heartbeats to OTHER',
   snapshot: 'NODE sends a snapshot to OTHER',
@@ -48,6 +52,7 @@ export const SENTENCES = {
   crash: 'NODE crashes',
   losePower: 'NODE loses power',
   restart: 'NODE restarts',
+  slowDisk: 'the disk of NODE slows down',
   demote: 'NODE becomes a learner',
   remove: 'NODE removes OTHER',
 } as const;
@@ -75,6 +80,11 @@ export interface Script {
 }
 
 const MOST_ENTRIES = 1000;
+const MOST_STEPS = 1000;
+/** With its comments. */
+const MOST_CHARACTERS = 100_000;
+/** No sentence is longer. A message quotes so much of a line. */
+const LONGEST_STEP = 100;
 
 const PATTERNS = Object.entries(SENTENCES).map(([verb, sentence]) => {
   const source = sentence
@@ -89,13 +99,18 @@ const FAULT_OF: Partial<Record<Verb, FaultKind>> = {
   pause: 'pause',
   crash: 'kill',
   losePower: 'power',
+  slowDisk: 'disk-slow',
   demote: 'remove-member',
   remove: 'remove-member',
 };
 
 /** @throws AssayError `bad-option` unless the text is one of {@link SENTENCES} */
 export function parseStep(text: string): RaftStep {
-  const wrong = (why: string, wayOut: string) => new AssayError('bad-option', `the step "${text}" ${why}`, wayOut);
+  const quoted = JSON.stringify(text.length > LONGEST_STEP ? `${text.slice(0, LONGEST_STEP)}…` : text);
+  const wrong = (why: string, wayOut: string) => new AssayError('bad-option', `the step ${quoted} ${why}`, wayOut);
+  if (/\p{Cc}/u.test(text)) throw wrong('has a control character, such as a colour code', 'Write it as plain text.');
+  if (text.length > LONGEST_STEP)
+    throw wrong(`has more than ${LONGEST_STEP} characters`, 'Separate the steps by lines or semicolons.');
   const known = PATTERNS.find(({ pattern }) => pattern.test(text));
   const roles = [...text.matchAll(/\bS(\d)\b/gi)].map(([, digit]) => Number(digit) - 1);
   if (!known) {
@@ -107,21 +122,30 @@ export function parseStep(text: string): RaftStep {
     const [guess] = /^Did you mean.*?\?/.exec(didYouMean(text, examples)) ?? [];
     throw wrong('is not understood', `${guess ? `${guess} ` : ''}\`assay docs conformance\` lists the steps.`);
   }
-  const { count = '1', receiver } = known.pattern.exec(text)?.groups ?? {};
-  if (Number(count) > MOST_ENTRIES) throw wrong('has too many entries', `Write at most ${MOST_ENTRIES}.`);
+  const { count: entries = '1', receiver } = known.pattern.exec(text)?.groups ?? {};
+  if (Number(entries) > MOST_ENTRIES) throw wrong('has too many entries', `Write at most ${MOST_ENTRIES}.`);
   const actors = known.verb === 'askInTerm' ? roles.slice(0, 2) : known.verb === 'remove' ? [] : roles;
   if (new Set(actors).size < actors.length) throw wrong('names a node twice', 'Name different nodes.');
-  return { verb: known.verb, text, roles, count: Number(count), receiver: receiver?.toLowerCase() };
+  return { verb: known.verb, text, roles, count: Number(entries), receiver: receiver?.toLowerCase() };
 }
 
-/** The lines of a script, without comments, empty lines and full stops. */
+/**
+ * The lines of a script, without comments, empty lines and full stops.
+ *
+ * @throws AssayError `bad-option` if the script is too long
+ */
 function linesOf(text: string): string[] {
-  return text
+  const tooLong = (most: number, unit: string) =>
+    new AssayError('bad-option', `a script has more than ${count(most, unit)}`, 'Divide it into several scripts.');
+  if (text.length > MOST_CHARACTERS) throw tooLong(MOST_CHARACTERS, 'character');
+  const lines = text
     .replace(/#.*/g, '')
     .split(/[;\r\n]/)
     .map((line) => line.replace(/,\s*(and\s)?/g, ' and ').replace(/\s+/g, ' '))
     .map((line) => line.trim().replace(/[.:]$/, ''))
     .filter((line) => line !== '');
+  if (lines.length > MOST_STEPS) throw tooLong(MOST_STEPS, 'step');
+  return lines;
 }
 
 /**
@@ -174,6 +198,8 @@ export interface ScriptSettings extends StepSettings {
    * campaigns. Default: those that the script names.
    */
   readonly faults?: readonly FaultKind[];
+  /** The rules of `spec/raft` that it tests, such as `BecomeLeader`. It does not pass if a node departs from one. */
+  readonly rules?: readonly string[];
 }
 
 /**
@@ -192,8 +218,13 @@ export interface ScriptSettings extends StepSettings {
 export function raftSteps(lines: string | readonly string[], settings: ScriptSettings = {}): Steps {
   const script = linesOf([lines].flat().join('\n')).join('; ');
   const nodes = script === BY_LOT ? 3 : nodesOfScripts(parseScripts(script));
-  const { name, faults, ...rest } = settings;
+  const { name, faults, rules = [], ...rest } = settings;
   const usable = faults?.filter((kind) => Object.values(FAULT_OF).includes(kind));
-  const options = { script, ...(name && { name }), ...(usable && { faults: usable.join('+') || 'none' }) };
+  const options = {
+    script,
+    ...(name && { name }),
+    ...(usable && { faults: usable.join('+') || 'none' }),
+    ...(rules.length > 0 && { rules: rules.join('+') }),
+  };
   return [step(RAFT_STEPS, { ...options, after: 'calm' }, { nodes, rounds: 0, ...rest })];
 }

@@ -38,7 +38,8 @@ export function casesLackingFor(property: string, campaign: Judged): string | un
   const all = cases.filter(({ properties }) => properties.includes(property));
   if (all.length === 0 || !isCheckedAsRaft(campaign)) return undefined;
   const own = all.filter(({ result }) => result !== 'ruled-out');
-  if (own.length === 0) return noMessages ? NO_MESSAGES : 'all its cases are ruled out';
+  if (noMessages) return NO_MESSAGES;
+  if (own.length === 0) return 'all its cases are ruled out';
   const parts = Object.entries(WITHOUT_TICK).flatMap(([wanted, words]) => {
     const times = own.filter(({ result }) => result === wanted).length;
     return times > 0 ? `${times} ${words}` : [];

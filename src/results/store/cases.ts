@@ -6,13 +6,15 @@ export const caseResultSchema = z.object({
   /**
    * - `passed`: the messages show that its situation arose, and no violation followed.
    * - `failed`: the run's first violation came while it was played.
-   * - `not-reached`: a step stalled in each attempt.
-   * - `ruled-out`: the server's design keeps the situation from arising.
+   * - `not-reached`: a step stalled in each attempt, or a node departed from the rule without harm.
+   * - `ruled-out`: the server lacks a feature that the situation needs.
    */
   result: z.enum(['passed', 'failed', 'not-reached', 'ruled-out']),
   /** The step that stalled, and why. */
   step: z.string().optional(),
   reason: z.string().optional(),
+  /** The rule of its own from which a node has departed. */
+  departure: z.string().optional(),
   /** If it has failed: the steps of its attempt up to the violation. */
   played: z.array(z.string()).optional(),
   /** How many leaders were elected in all its attempts. */

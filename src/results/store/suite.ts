@@ -10,9 +10,10 @@ const caseRowSchema = z.object({
   rule: z.string().describe('The rule that the case puts to the test.'),
   section: z.string().describe('Where the paper or the thesis has that rule.'),
   properties: z.array(z.string()).describe('The properties that hold only if the case has passed or is ruled out.'),
-  result: z.enum(CASE_OUTCOMES).describe('`ruled-out`: the design, the adapter or the flags leave no room for it.'),
+  result: z.enum(CASE_OUTCOMES).describe('`ruled-out`: the server lacks a feature that the case needs.'),
   step: z.string().optional().describe('The step at which it ended.'),
   reason: z.string().optional().describe('The violation, or why it was not reached or is ruled out.'),
+  departure: z.string().optional().describe('The rule of its own from which a node has departed.'),
   tries: z.number().int().nonnegative().optional().describe('How many runs have played it.'),
   isEarlier: z.boolean().optional().describe('Present if it passed on an earlier night, with the same build.'),
 });
@@ -37,7 +38,7 @@ export function wasSteered({ cases, electionsByLot }: SuiteState): boolean {
 /** What the shards have played together. Undefined if they have no suite. */
 export function joinSuites(shards: readonly (SuiteState | undefined)[]): SuiteState | undefined {
   const given = shards.filter((each) => each !== undefined);
-  // A shard whose nodes were silent has ruled out all cases. If another has steered them, that was wrong.
+  // A shard whose nodes were silent has given up all cases. If another has steered them, that was wrong.
   const all = given.some(wasSteered) ? given.filter(({ noMessages }) => !noMessages) : given;
   const [first] = all;
   if (!first) return undefined;

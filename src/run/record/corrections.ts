@@ -394,6 +394,11 @@ const CORRECTIONS: readonly Correction[] = [
       system === 'etcd' &&
       Object.entries(workloadOptions).some(([name, share]) => /\bprogress$/.test(name) && Number(share) > 0),
   },
+  {
+    revision: 35,
+    what: "when a step in Raft's words gives up, and whether a script that stalls makes its run unknown",
+    affects: ({ options }) => options.nemeses.some(({ name }) => name === RAFT_STEPS),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -23,6 +23,8 @@ export class NodeView {
   /** Its log is at least this long, unless a leader has shortened it since. */
   lastIndex = 0;
   lastTerm = 0;
+  /** The latest term of which it has acknowledged an entry. */
+  followedTerm = 0;
   /** Of its latest term as leader: its last index at the start, its commit index, and the acknowledgements that it got. */
   electedAt = 0;
   commitIndex = 0;
@@ -43,6 +45,8 @@ export class ClusterView {
   ledTerm = 0;
   elections = 0;
   hasPreVotes = false;
+  /** The most entries in a message that ended before its sender's log did. 0 until a leader has divided its entries. */
+  batchSize = 0;
   private readonly nodes = new Map<NodeId, NodeView>();
 
   of(node: NodeId): NodeView {
@@ -83,8 +87,11 @@ export class ClusterView {
     if (message.type === 'RequestVoteResponse' && message.granted) sender.vote = { term, candidate: to };
     if (message.type === 'AppendEntriesResponse' && to === this.leader && term === this.of(to).term) {
       sender.role = 'follower';
-      sender.lastIndex = lastIndexOf(message) || sender.lastIndex;
       const [leader, index] = [this.of(to), lastIndexOf(message) ?? 0];
+      // An answer to a heartbeat may name any earlier index. Only an entry of the leader's term ends a longer log for sure.
+      const isReplaced = index > leader.electedAt && sender.followedTerm < term;
+      if (isReplaced) sender.followedTerm = term;
+      sender.lastIndex = isReplaced ? index : Math.max(sender.lastIndex, index);
       if (index >= leader.lastIndex) sender.lastTerm = leader.lastTerm;
       leader.acknowledged = Math.max(leader.acknowledged, index);
     }
@@ -101,7 +108,9 @@ export class ClusterView {
       this.elections++;
     }
     this.ledTerm = Math.max(this.ledTerm, term);
-    sender.lastIndex = Math.max(sender.lastIndex, lastIndexOf(message) ?? 0);
+    const end = lastIndexOf(message) ?? 0;
+    if (end < sender.lastIndex) this.batchSize = Math.max(this.batchSize, end - (message.prevLogIndex ?? 0));
+    sender.lastIndex = Math.max(sender.lastIndex, end);
     if (sender.lastIndex > sender.electedAt) sender.lastTerm = term;
     sender.commitIndex = Math.max(sender.commitIndex, message.leaderCommit ?? 0);
   }

@@ -2,7 +2,7 @@ import { majority, type NodeId } from '../../core/kernel/ids.js';
 import { fits, type MessagePattern } from '../../core/ports/message-patterns.js';
 import { type Actor, linger, type StepTable } from './actor.js';
 import type { WireEvent } from './cluster-view.js';
-import { between, type Opening, Stall } from './stage.js';
+import { between, MissingFeature, type Opening, Stall } from './stage.js';
 
 /**
  * Counts of the timeouts of a candidate and its voters. After `beforePause`, the voters are paused. After `most` for each
@@ -39,8 +39,16 @@ function campaignCounter(nodes: readonly NodeId[]): (event: WireEvent | undefine
 /**
  * Lets only the candidate collect votes, until the goal is reached. The voters' timers race with its timer. If they keep
  * winning, the voters are paused until the candidate is two terms ahead: each may still time out once as it resumes.
+ *
+ * @param options.isPreVote whether only the voters' pre-votes are wanted: they learn no later term, and nobody else is asked
  */
-async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[], goal: Goal): Promise<void> {
+async function canvass(
+  actor: Actor,
+  candidate: NodeId,
+  voters: readonly NodeId[],
+  goal: Goal,
+  { isPreVote = false } = {},
+): Promise<void> {
   const { stage, processes } = actor;
   const own = stage.view.of(candidate);
   const highest = () => Math.max(...voters.map((voter) => stage.view.of(voter).term));
@@ -51,9 +59,10 @@ async function canvass(actor: Actor, candidate: NodeId, voters: readonly NodeId[
     const back = [REQUEST, VOTE, PRE_VOTE_ANSWER, REJECTION];
     // A voter that leads may refuse every candidate until it is turned away itself.
     const stale = voters.some((voter) => stage.view.of(voter).role === 'leader') ? [{ belowTerm: own.term }] : [];
-    const ofVoters = between(candidate, voters, [REQUEST, REJECTION, ...refusals, ...deposed], [...back, ...stale]);
+    const out = isPreVote && own.term > highest() ? [] : [REQUEST, REJECTION, ...refusals, ...deposed];
+    const ofVoters = between(candidate, voters, out, [...back, ...stale]);
     const areEnough = voters.length + 1 >= majority(stage.context.nodes.length);
-    return areEnough ? ofVoters : [...ofVoters, ...preVoting(actor, candidate)()];
+    return areEnough || isPreVote ? ofVoters : [...ofVoters, ...preVoting(actor, candidate)()];
   };
   const campaigns = campaignCounter([candidate, ...voters]);
   const missed = `${candidate} did not campaign, or got no answer`;
@@ -194,6 +203,12 @@ export const ELECTION_STEPS = {
     await stage.until({ goal: () => stage.view.of(node).role === 'candidate', missed: `${node} did not time out` });
   },
 
+  async campaignAgain(actor, [node]) {
+    const campaigns = campaignCounter([node]);
+    await actor.stage.until({ goal: (event) => campaigns(event) > 0, missed: `${node} did not time out` });
+    await linger(actor, () => false);
+  },
+
   async reachTerm(actor, [node, other]) {
     await reachTerm(actor, node, () => actor.stage.view.of(other).term);
   },
@@ -220,6 +235,14 @@ export const ELECTION_STEPS = {
       throw new Stall(`the log of ${node} was not longer`);
   },
 
+  async askAfterPreVote(actor, [node, voter]) {
+    const [own, voters] = [actor.stage.view.of(node), actor.stage.view.of(voter)];
+    await ask(actor, node, [voter]);
+    const wasFree = voters.vote?.term !== voters.term || voters.vote.candidate === node;
+    if (own.vote?.candidate !== node || own.vote.term !== voters.term || !wasFree)
+      throw new Stall(`${voter} got no request of ${node} in a term in which it was free to vote`);
+  },
+
   async askInTerm(actor, [node, voter, rival]) {
     const { stage } = actor;
     if (actor.whyNoRivals) throw new Stall(actor.whyNoRivals, 'surely');
@@ -238,7 +261,7 @@ export const ELECTION_STEPS = {
             },
           ]
         : [];
-    const campaigns = campaignCounter([node]);
+    const [campaigns, campaignsOfVoter] = [campaignCounter([node]), campaignCounter([voter])];
     let isAsked = false;
     const goal = (event: WireEvent | undefined): boolean => {
       const isOwn = event?.from === node && event.to === voter && event.phase === 'delivered';
@@ -253,8 +276,9 @@ export const ELECTION_STEPS = {
         isAsked = true;
       }
       const hasMovedOn = voters.term > term || own.term > term;
-      if (isAsked && (hasMovedOn || (voters.role === 'candidate' && voters.vote?.candidate !== voter)))
-        throw new Stall(`${voter} ignores candidates while it counts on a leader`, 'likely');
+      // The voter may have begun one campaign before the request came.
+      if (isAsked && (hasMovedOn || campaignsOfVoter(event) > 1))
+        throw new Stall(`${voter} has not answered the request`, 'likely');
       if (voters.term > term) throw new Stall(`${voter} has moved on to a later term`);
       if (isAsked && event?.from === voter && event.to === node && event.kind === 'RequestVoteResponse') return true;
       const tries = campaigns(event);
@@ -273,11 +297,14 @@ export const ELECTION_STEPS = {
 
   async holdPreVote(actor, [from, to]) {
     const { view } = actor.stage;
-    await hold(actor, { from, to }, { ...PRE_VOTE_ANSWER, granted: true }, (goal) =>
-      canvass(actor, to, [from], (event) => {
-        if (event.kind === 'RequestVote' && !view.hasPreVotes) throw new Stall('the server has no pre-votes', 'surely');
+    const unlessWithout =
+      (goal: Goal): Goal =>
+      (event) => {
+        if (event.kind === 'RequestVote' && !view.hasPreVotes) throw new MissingFeature('the server has no pre-votes');
         return goal(event);
-      }),
+      };
+    await hold(actor, { from, to }, { ...PRE_VOTE_ANSWER, granted: true }, (goal) =>
+      canvass(actor, to, [from], unlessWithout(goal), { isPreVote: true }),
     );
   },
 

@@ -12,6 +12,9 @@ const WAVE = 6;
 /** After so many messages that a step cannot use, the leader is taken to send no others. */
 const MOST_UNFIT = 4;
 
+/** "Almost a batch" leaves room for so many entries. A batch that is measured in bytes varies. */
+const BATCH_ROOM = 8;
+
 /** The leader's term, its links to some followers, and the check that nobody has left that term. */
 class Replication {
   readonly leader: NodeView;
@@ -99,6 +102,29 @@ function heartbeatsOf(term: number, { commonIndex }: Actor): MessagePattern[] {
   ];
 }
 
+async function commit(actor: Actor, node: NodeId, followers: readonly NodeId[], count: number): Promise<void> {
+  const replication = new Replication(actor, node, followers);
+  const { stage } = actor;
+  for (let [left, refusals] = [count, 0]; left > 0; ) {
+    // A new leader may refuse updates until it has committed an entry of its term.
+    if (refusals > 0) await replication.until((event) => replication.isSending(event), `${node} sent nothing`);
+    await stage.steer(replication.openings());
+    const written = replication.write(Math.min(left, WAVE));
+    await replication.untilReplicated().catch((error) => {
+      const isBehind = error instanceof Stall && followers.some((follower) => stage.isHeld(node, follower));
+      throw isBehind ? new Stall('no later message overtakes the held one', 'likely') : error;
+    });
+    await stage.watch({ goal: () => false, or: written, missed: 'no client was answered' });
+    if (await written) left -= WAVE;
+    else if (++refusals >= MOST_UNFIT) throw new Stall(`${node} has not acknowledged an update`);
+  }
+  await replication.untilReplicated();
+  // The checks of messages know only the commits that a leader has announced.
+  const { leader } = replication;
+  const goal = (event: WireEvent | undefined) => leader.commitIndex >= leader.lastIndex || replication.isSending(event);
+  await stage.watch({ goal });
+}
+
 export const LOG_STEPS = {
   async write(actor, [node], { count }) {
     // A deposed leader that has already stepped down refuses the update, which a later step will notice.
@@ -136,6 +162,8 @@ export const LOG_STEPS = {
       return between(node, [follower], passes, [{ term }, ANSWER]).map((each) => ({ ...each, isExact: isUnderWay }));
     };
     await replication.until(goal, `${node} got no acknowledgement of its old entries`, openings);
+    if (actor.stage.view.of(follower).followedTerm === term)
+      throw new Stall(`${follower} has acknowledged an entry of this term too`);
   },
 
   async overwrite(actor, [node, follower]) {
@@ -173,28 +201,12 @@ export const LOG_STEPS = {
     });
   },
 
-  async commit(actor, [node, ...followers], { count }) {
-    const replication = new Replication(actor, node, followers);
-    const { stage } = actor;
-    for (let [left, refusals] = [count, 0]; left > 0; ) {
-      // A new leader may refuse updates until it has committed an entry of its term.
-      if (refusals > 0) await replication.until((event) => replication.isSending(event), `${node} sent nothing`);
-      await stage.steer(replication.openings());
-      const written = replication.write(Math.min(left, WAVE));
-      await replication.untilReplicated().catch((error) => {
-        const isBehind = error instanceof Stall && followers.some((follower) => stage.isHeld(node, follower));
-        throw isBehind ? new Stall('no later message overtakes the held one', 'likely') : error;
-      });
-      await stage.watch({ goal: () => false, or: written, missed: 'no client was answered' });
-      if (await written) left -= WAVE;
-      else if (++refusals >= MOST_UNFIT) throw new Stall(`${node} has not acknowledged an update`);
-    }
-    await replication.untilReplicated();
-    // The checks of messages know only the commits that a leader has announced.
-    const { leader } = replication;
-    const goal = (event: WireEvent | undefined) =>
-      leader.commitIndex >= leader.lastIndex || replication.isSending(event);
-    await stage.watch({ goal });
+  commit: (actor, [node, ...followers], { count }) => commit(actor, node, followers, count),
+
+  async commitBatch(actor, [node, ...followers]) {
+    const { batchSize } = actor.stage.view;
+    if (batchSize <= BATCH_ROOM) throw new Stall('no message has shown the end of a batch', 'surely');
+    await commit(actor, node, followers, batchSize - BATCH_ROOM);
   },
 
   async heartbeat(actor, [node]) {
@@ -260,6 +272,9 @@ export const LOG_STEPS = {
       if (!isFresh && ++unfit >= MOST_UNFIT) throw new Stall(`${node} sends its entries with each heartbeat`, 'surely');
       return false;
     };
+    await actor.stage.steer([]);
+    // Some leaders send a message without entries only to confirm a read.
+    void actor.operations.read(node);
     await replication.until(goal, `${follower} got no heartbeat`, () => between(node, [follower], passes, [ANSWER]));
     await linger(actor, () => false);
   },

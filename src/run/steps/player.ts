@@ -18,7 +18,7 @@ import { type Actor, REACTION_US } from './actor.js';
 import { termsByLot } from './by-lot.js';
 import { type OperationsContext, StepOperations } from './operations.js';
 import { Processes, type ScriptFaults } from './processes.js';
-import { Stage, type StageContext, Stall } from './stage.js';
+import { MissingFeature, Stage, type StageContext, Stall } from './stage.js';
 import { playStep } from './steps.js';
 
 /** How often a script is tried with other roles, beyond once for each of its ways. */
@@ -39,15 +39,16 @@ interface PlayerContext extends StageContext, OperationsContext, Pick<Actor, 'wh
 }
 
 /** A script that has begun. It has no outcome if the run has ended before it. */
-export interface PlayedScript {
+export interface PlayedScript extends Pick<NemesisScript, 'rules' | 'isOptional'> {
   readonly name: string;
   /** For each attempt: its steps, with the times at which they began. */
   readonly attempts: { readonly text: string; readonly timeUs: Micros }[][];
   elections: number;
   outcome?: Outcome;
+  endedUs?: Micros;
 }
 
-type Outcome = Omit<CaseResult, 'name' | 'elections'> & Partial<Pick<Stall, 'design'>>;
+type Outcome = Omit<CaseResult, 'name' | 'elections'> & Partial<Pick<Stall, 'recurs'>>;
 
 /** Plays scripts in Raft's words. Each attempt begins with equal logs and one leader, and ends by reading what it wrote. */
 export class ScriptPlayer {
@@ -59,12 +60,15 @@ export class ScriptPlayer {
   }
 
   /** @param kinds the faults that the script may use */
-  async play({ text, name: given, damage = [] }: NemesisScript, kinds: readonly FaultKind[]): Promise<void> {
+  async play(script: NemesisScript, kinds: readonly FaultKind[]): Promise<void> {
+    const { text, name: given, damage = [], rules, isOptional } = script;
     const faults = { kinds, damage };
-    const { load, signal } = this.context;
+    const { load, signal, clock } = this.context;
     const scripts = text === BY_LOT ? undefined : parseScripts(text);
     const played: PlayedScript = {
       name: given ?? scripts?.[0]?.steps[0]?.text ?? BY_LOT,
+      rules,
+      isOptional,
       attempts: [],
       elections: 0,
     };
@@ -74,39 +78,35 @@ export class ScriptPlayer {
         ? this.tryAll(scripts, faults, random)
         : this.attempt(faults, random, (...args) => this.byLot(...args, random)),
     );
-    if (!signal.aborted) played.outcome = outcome;
+    if (!signal.aborted) Object.assign(played, { outcome, endedUs: clock.nowUs() });
   }
 
-  /** The ways take turns, each with other roles. */
+  /** The ways take turns, each with other roles. The script is ruled out only if each way needs a missing feature. */
   private async tryAll(all: readonly Script[], faults: ScriptFaults, random: Random): Promise<Outcome> {
-    const ways = all
-      .filter((script) => faultsOfScript(script).every((kind) => faults.kinds.includes(kind)))
-      .map((script) => ({ script, isInDoubt: false }));
+    const isPossible = (script: Script): boolean => faultsOfScript(script).every((kind) => faults.kinds.includes(kind));
+    const ways = all.filter(isPossible).map((script) => ({ script, isInDoubt: false }));
     const stalls: Outcome[] = [];
     const { wire } = this.context;
-    // A way that was too costly to repeat might still have passed, so the case is then not ruled out.
-    let hasSpared = false;
     // The messages that wait give the harm more ways to show.
     this.stage.isLossy = false;
     for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
       const { script } = way;
       const sentBefore = wire.entriesSent;
-      const { design, ...outcome } = await this.attempt(faults, random, (actor, cast) =>
+      const { recurs, ...outcome } = await this.attempt(faults, random, (actor, cast) =>
         this.follow(script, actor, cast),
       );
       if (outcome.step === undefined || this.context.signal.aborted) return outcome;
       stalls.push(outcome);
-      const mayPass = design === undefined || (design === 'likely' && !way.isInDoubt);
+      const mayPass = recurs === undefined || (recurs === 'likely' && !way.isInDoubt);
       const isCostly = wire.entriesSent - sentBefore > MOST_ENTRIES_SENT;
-      hasSpared ||= mayPass && isCostly;
-      if (mayPass && !isCostly) ways.push({ script, isInDoubt: way.isInDoubt || design === 'likely' });
+      if (mayPass && !isCostly) ways.push({ script, isInDoubt: way.isInDoubt || recurs === 'likely' });
+      // Once each way has had a turn, those that may pass come first.
+      if (stalls.length >= all.length) ways.sort((left, right) => Number(left.isInDoubt) - Number(right.isInDoubt));
       if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
-      if (ways.length === 0 && !hasSpared) return outcome;
     }
-    const last = stalls.findLast(({ result }) => result === 'not-reached') ?? stalls.at(-1);
-    return last
-      ? { ...last, result: 'not-reached' }
-      : { result: 'ruled-out', reason: 'this cluster cannot have its faults' };
+    const stalled = stalls.findLast(({ result }) => result === 'not-reached');
+    const ruledOut = all.every(isPossible) ? stalls.at(-1) : undefined;
+    return stalled ?? ruledOut ?? { result: 'not-reached', reason: 'this cluster cannot have its faults' };
   }
 
   private async attempt(
@@ -119,7 +119,7 @@ export class ScriptPlayer {
     const leader = await this.settle(operations);
     if (leader === undefined)
       return stage.view.ledTerm === 0
-        ? { result: 'ruled-out', reason: 'Assay has read no message of a Raft leader', noMessages: true }
+        ? { result: 'not-reached', reason: 'Assay has read no message of a Raft leader', noMessages: true }
         : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
     const processes = new Processes(stage, faults, context.system);
     const actor = {
@@ -142,14 +142,15 @@ export class ScriptPlayer {
   }
 
   private async follow({ steps, harm, skipsStalls }: Script, actor: Actor, cast: readonly NodeId[]): Promise<Outcome> {
+    const stalls: Outcome[] = [];
     for (const step of [...steps, ...harm]) {
       const stall = await this.stallIn(step, actor, cast);
-      if (!stall || skipsStalls) continue;
-      if (harm.includes(step)) break;
-      const reason = stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`);
-      return { result: stall.design ? 'ruled-out' : 'not-reached', step: step.text, reason, design: stall.design };
+      if (!stall) continue;
+      if (!harm.includes(step)) stalls.push(outcomeOf(stall, step, cast));
+      if (!skipsStalls) break;
     }
-    return { result: 'passed' };
+    const hasPassed = skipsStalls && stalls.length < steps.length;
+    return (!hasPassed && stalls[0]) || { result: 'passed' };
   }
 
   private async byLot(actor: Actor, cast: readonly NodeId[], random: Random): Promise<Outcome> {
@@ -202,6 +203,15 @@ export class ScriptPlayer {
     await stallOf(() => stage.watch({ goal: () => inStep() !== undefined, withinUs }));
     return inStep();
   }
+}
+
+function outcomeOf(stall: Stall, step: RaftStep, cast: readonly NodeId[]): Outcome {
+  return {
+    result: stall instanceof MissingFeature ? 'ruled-out' : 'not-reached',
+    step: step.text,
+    reason: stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`),
+    recurs: stall.recurs,
+  };
 }
 
 async function stallOf(work: () => Promise<unknown>): Promise<Stall | undefined> {

@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED, type PowerDamage } from '../../core/ports/faults.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
-import { type Stage, Stall } from './stage.js';
+import { MissingFeature, type Stage, Stall } from './stage.js';
 
 /** The faults that a script may use. */
 export interface ScriptFaults {
@@ -15,11 +15,12 @@ export interface ScriptFaults {
 /** A server may not finish its start without a quorum. The steps must give it one well before that counts as a failure. */
 const LONGEST_START_US = usFromMs(12_000);
 
-/** Pauses, crashes, restarts and removes the nodes of a script. Steps go on while the probes of those faults are under way. */
+/** Pauses, crashes, restarts and removes the nodes of a script, and slows their disks. Steps go on while the probes of those faults are under way. */
 export class Processes {
   private readonly stopped = new Map<NodeId, { readonly kind: FaultKind; readonly injected: Promise<ActiveFault> }>();
   private readonly returning = new Map<NodeId, Promise<void>>();
   private readonly changes: Promise<ActiveFault>[] = [];
+  private readonly slowDisks: ActiveFault[] = [];
 
   constructor(
     private readonly stage: Stage,
@@ -48,6 +49,12 @@ export class Processes {
     if (kind !== 'pause') stage.view.of(node).role = 'follower';
   }
 
+  /** Makes each sync of the node take longer, until {@link restoreAll}. */
+  async slowDisk(node: NodeId, byMs: number): Promise<void> {
+    const fault = { kind: 'disk-slow', nodes: [node], byMs } as const;
+    this.slowDisks.push(await this.stage.context.injector.inject(RAFT_STEPS, fault));
+  }
+
   /** Resolves when the node runs again. After a crash, it must also have answered or have sent a message. */
   async bringBack(node: NodeId): Promise<void> {
     const kind = this.faultOf(node);
@@ -66,7 +73,7 @@ export class Processes {
   remove(node: NodeId, staysAt?: 'learner'): Promise<boolean> {
     const { injector, nodes } = this.stage.context;
     const { changeStages = [], leastMembers = 1 } = this.system;
-    if (staysAt && !changeStages.includes(staysAt)) throw new Stall('the adapter has no learners', 'surely');
+    if (staysAt && !changeStages.includes(staysAt)) throw new MissingFeature('the adapter has no learners');
     if (nodes.length - this.changes.length <= leastMembers)
       throw new Stall(`the adapter needs ${leastMembers} members`, 'surely');
     if (!this.isFree(node) || injector.isAway(node, ['remove-member'])) throw new Stall(`another fault holds ${node}`);
@@ -80,7 +87,8 @@ export class Processes {
   async restoreAll(): Promise<void> {
     for (const node of [...this.stopped.keys()]) await this.beginHeal(node);
     await Promise.all(this.returning.values());
-    await this.stage.context.injector.healAll(await Promise.all(this.changes.splice(0)));
+    const changes = await Promise.all(this.changes.splice(0));
+    await this.stage.context.injector.healAll([...changes, ...this.slowDisks.splice(0)]);
   }
 
   private async beginHeal(node: NodeId): Promise<{ readonly healed: Promise<void> }> {

@@ -15,12 +15,19 @@ const DECISION_US = 317;
 
 /** Thrown by a step that cannot reach its goal. */
 export class Stall extends Error {
-  /** @param design whether the server's design is the cause: surely, or if the step stalls so again */
+  /** @param recurs whether another attempt would stall alike: surely, or if this is the second such stall */
   constructor(
     reason: string,
-    readonly design?: 'surely' | 'likely',
+    readonly recurs?: 'surely' | 'likely',
   ) {
     super(reason);
+  }
+}
+
+/** Thrown by a step that needs a feature which the server does not have. No other stall rules a case out. */
+export class MissingFeature extends Stall {
+  constructor(reason: string) {
+    super(reason, 'surely');
   }
 }
 

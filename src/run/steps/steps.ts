@@ -7,6 +7,9 @@ import { ELECTION_STEPS } from './election-steps.js';
 import { LOG_STEPS } from './log-steps.js';
 import { Stall } from './stage.js';
 
+/** A sync outlasts the step that writes, but not a follower's election timeout. */
+const SLOW_SYNC_MS = (2 * REACTION_US) / 1000;
+
 /** Delivers what is held. Nothing is lost meanwhile, so that the receivers can answer on the same connections. */
 async function release(actor: Actor): Promise<void> {
   const { stage } = actor;
@@ -58,6 +61,11 @@ const STEPS: StepTable = {
     if (processes.faultOf(node) === 'pause') throw new Stall(`${node} is paused`);
     if (!processes.faultOf(node)) await processes.stop(node, 'kill');
     await processes.bringBack(node);
+  },
+
+  async slowDisk({ stage, processes }, [node]) {
+    await stage.lift();
+    await processes.slowDisk(node, SLOW_SYNC_MS);
   },
 
   async demote({ stage, processes }, [node]) {

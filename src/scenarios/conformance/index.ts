@@ -42,8 +42,11 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
   .sort((left, right) => costOf(left) - costOf(right));
 
 /** @param faults the kinds of fault that the cluster may have */
-export function stepsOfCase({ name, script, settings }: ConformanceCase, faults: readonly FaultKind[]): Steps {
-  return raftSteps(script, { ...settings, name, faults });
+export function stepsOfCase(
+  { name, script, settings, specifiedBy = [] }: ConformanceCase,
+  faults: readonly FaultKind[],
+): Steps {
+  return raftSteps(script, { ...settings, name, faults, rules: specifiedBy });
 }
 
 /** One episode of about 25 elections, whose steps are drawn while it is played. */

@@ -1,10 +1,14 @@
 import { behindLeader, type CaseDefinition } from './case.js';
 import { reelected } from './logs.js';
+import { preVotingRivalAround } from './votes.js';
 
 // Each type of message arrives from an earlier term, at a node in each role. A held message delays all that follow it on
 // its connection, so its sender and its receiver need a third node for everything in between.
 
-type Late = Pick<CaseDefinition, 'properties'> & Record<'follower' | 'candidate' | 'leader', CaseDefinition['script']>;
+type Late = Required<Pick<CaseDefinition, 'properties' | 'specifiedBy'>> & { readonly must: string } & Record<
+    'follower' | 'candidate' | 'leader',
+    CaseDefinition['script']
+  >;
 
 const ENTRY = 'hold a new entry from S1 to S2';
 const REQUEST = 'hold the vote request from S2 to S1';
@@ -15,8 +19,13 @@ const S1_LEADS_AGAIN = 'S3 is elected by S1; S3 replicates to S1; S1 is elected 
 const S1_FOLLOWS = 'S2 is elected by S3; S2 commits 1 with S3; S3 is elected by S2 and S1';
 const OVERWRITTEN = 'then; S2 is elected by S1; S2 commits 1 with S1; read at S2 with S1';
 
+const DEPOSED = 'S2 is elected by S3; S2 commits 1 with S3';
+const S3_SERVES = 'then; read at S1 with S3; S3 is elected by S1; S3 commits 1 with S1; read at S3 with S1';
+
 const LATE: Readonly<Record<string, Late>> = {
   entries: {
+    must: 'rejects a request to append entries that has an earlier term',
+    specifiedBy: ['AcceptAppendEntriesRequest', 'TermMonotonic'],
     properties: ['LeaderCompleteness', 'StateMachineSafety'],
     follower: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; release to a follower of a later term; ${OVERWRITTEN}`,
     candidate: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; S2 gives up on its leader
@@ -24,6 +33,8 @@ const LATE: Readonly<Record<string, Late>> = {
     leader: `${ENTRY}; S2 is elected by S3; S2 commits 1 with S3; release to a leader of a later term; ${OVERWRITTEN}`,
   },
   'vote request': {
+    must: 'rejects a request for a vote that has an earlier term',
+    specifiedBy: ['HandleRequestVoteRequest', 'TermMonotonic'],
     properties: ['VoteOnce', 'ElectionSafety'],
     follower: [
       `S3 times out; S3 times out; S3 is elected by S1`,
@@ -33,6 +44,8 @@ const LATE: Readonly<Record<string, Late>> = {
     leader: `${REQUEST}; ${S1_LEADS_AGAIN}; release to a leader of a later term; then; S1 commits 1 with S3`,
   },
   vote: {
+    must: 'ignores a vote that was cast in an earlier term',
+    specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety', 'LeaderCompleteness'],
     follower: `${VOTE}; S1 is elected by S2 and S3; S1 commits 1 with S2; release to a follower of a later term
                then; read at S3 with S1`,
@@ -46,6 +59,8 @@ const LATE: Readonly<Record<string, Late>> = {
              then; S3 commits 1 with S1`,
   },
   acknowledgement: {
+    must: 'ignores an acknowledgement that was sent in an earlier term',
+    specifiedBy: ['AdvanceCommitIndex'],
     properties: ['CommitQuorum'],
     follower: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; release to a follower of a later term; then; read at S1`,
     candidate: `${ACKNOWLEDGEMENT}; ${S1_FOLLOWS}; S1 gives up on its leader; release to a candidate of a later term; then; read at S1`,
@@ -69,31 +84,41 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     name: 'deposed-leader',
     rule: 'A node rejects the leader of an earlier term, which then steps down.',
     section: '§5.1',
+    specifiedBy: ['AcceptAppendEntriesRequest', 'TermMonotonic'],
     properties: ['ElectionSafety', 'LeaderCompleteness'],
-    script: behindLeader(
-      'S2 is elected by S3; S2 commits 1 with S3',
-      'write 1 at S1; S1 reaches S3 once; then; read at S1; S3 is elected by S1; S3 commits 1 with S1; read at S3 with S1',
-    ),
+    script: [
+      // A held entry arrives even if its leader checks its quorum, and has stepped down since.
+      `hold a new entry from S1 to S3; ${DEPOSED}; release; ${S3_SERVES}`,
+      ...behindLeader(DEPOSED, `write 1 at S1; S1 reaches S3 once; ${S3_SERVES}`),
+    ],
   },
   {
     name: 'term-after-crash',
     rule: 'A term survives a crash.',
     section: 'Figure 2',
+    specifiedBy: ['TermMonotonic'],
     properties: ['ElectionSafety', 'LeaderCompleteness'],
-    script: [...deposedLeader('S3 restarts'), ...deposedLeader('S3 loses power; S3 restarts')],
+    script: [
+      ...deposedLeader('S3 restarts'),
+      ...deposedLeader('S3 loses power; S3 restarts'),
+      // If the deposed leader has stepped down, a rival shows it: to a node that has forgotten its term, that term is new.
+      ...preVotingRivalAround('S1 crashes'),
+    ],
   },
   {
     name: 'overtaken-entries',
     rule: 'A follower does not shorten its log for a message that a later one has overtaken.',
     section: 'Figure 2',
+    specifiedBy: ['RequestVote', 'RejectAppendEntriesRequest'],
     properties: ['LeaderCompleteness'],
     script: `${ENTRY}; S1 commits 1 with S2; release; then; S2 is elected by S3; S2 commits 1 with S3; read at S2 with S3`,
   },
-  ...Object.entries(LATE).flatMap(([message, { properties, ...scripts }]) =>
+  ...Object.entries(LATE).flatMap(([message, { must, properties, specifiedBy, ...scripts }]) =>
     Object.entries(scripts).map(([role, script]) => ({
       name: `late-${message.replace(' ', '-')}-at-${role}`,
-      rule: `A ${role} ignores the ${message} of an earlier term.`,
+      rule: `A ${role} ${must}.`,
       section: '§5.1',
+      specifiedBy,
       properties,
       script,
     })),
@@ -102,6 +127,7 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     name: 'late-acknowledgement-of-replaced-entries',
     rule: 'A leader that was elected again does not count an acknowledgement of entries that it no longer has.',
     section: '§5.1',
+    specifiedBy: ['AdvanceCommitIndex'],
     properties: ['CommitQuorum'],
     script: reelected('hold the acknowledgement from S2 to S1', 'release to a leader of a later term'),
   },

@@ -39,8 +39,11 @@ export const READ_CASES: readonly CaseDefinition[] = [
     rule: 'A read shows no entry that may still be replaced.',
     section: '§5.3',
     properties,
-    script: `hold a new entry from S1 to S3; S1 sends only heartbeats to S2; read at S1 with only heartbeats of S2
-             then; S3 is elected by S2; S3 commits 1 with S2; read at S3 with S2`,
+    // If each heartbeat carries the entry, nobody can confirm the leader without committing it.
+    script: ['S1 sends only heartbeats to S2; read at S1 with only heartbeats of S2', 'read at S1'].map(
+      (read) =>
+        `hold a new entry from S1 to S3; ${read}; then; S3 is elected by S2; S3 commits 1 with S2; read at S3 with S2`,
+    ),
   },
   {
     name: 'read-with-old-heartbeat',

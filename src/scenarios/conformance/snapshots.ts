@@ -11,6 +11,7 @@ export const SNAPSHOT_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-compaction',
     rule: 'A node compares logs by the end of its snapshot, also after a crash.',
     section: '§7',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: ['LeaderCompleteness'],
     settings,
     script: ['S2 restarts', ''].map(
@@ -29,11 +30,15 @@ export const SNAPSHOT_CASES: readonly CaseDefinition[] = [
   },
   {
     name: 'late-snapshot',
-    rule: 'A node installs no snapshot of an earlier term.',
+    rule: 'A node rejects a request to install a snapshot that has an earlier term.',
     section: '§7',
+    specifiedBy: ['TermMonotonic'],
     properties: ['StateMachineSafety'],
     settings,
-    script: `S1 commits ${MANY} with S2; S1 is elected by S2 and S3; hold the snapshot from S1 to S3
-             S2 is elected by S3; S2 commits 1 with S3; release; ${S3_SERVES}`,
+    script: [
+      `S1 commits ${MANY} with S2; S1 is elected by S2 and S3; hold the snapshot from S1 to S3`,
+      // Entries that wait on their way to S3 would let it catch up. They end with its connection.
+      `S3 crashes; S1 commits ${MANY} with S2; S1 keeps S2 as a follower; S3 restarts; hold the snapshot from S1 to S3; S1 pauses`,
+    ].map((held) => `${held}; S2 is elected by S3; S2 commits 1 with S3; release; ${S3_SERVES}`),
   },
 ];

@@ -15,10 +15,16 @@ function rivals(between: string): string[] {
   ];
 }
 
+/** With pre-votes, S3 loses nothing by a campaign that only finds its connection to the restarted S1 closed. */
+export function preVotingRivalAround(crash: string): string[] {
+  return rivals(`${crash}; S1 restarts; S3 campaigns again`).slice(1, 2);
+}
+
 /** Some servers lose their first request to a restarted node. S3 spends that one while S1 is down. */
 function rivalsAround(crash: string): string[] {
   return [
-    ...rivals(`${crash}; S1 restarts`).slice(0, 2),
+    ...rivals(`${crash}; S1 restarts`).slice(0, 1),
+    ...preVotingRivalAround(crash),
     `S3 pauses; S2 times out; S2 times out; S2 is elected by S1; ${crash}
      S3 resumes; S3 reaches the term before that of S2; S3 pauses
      S1 restarts; S3 resumes; S3 asks S1 for a vote in the term of S2`,
@@ -31,6 +37,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'one-vote',
     rule: 'A node votes for one candidate in a term.',
     section: '§5.2',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
     covers: ['double-vote'],
     script: rivals(''),
@@ -39,6 +46,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'own-vote',
     rule: 'A candidate has voted for itself.',
     section: '§5.2',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
     script: ['S2 times out', 'hold the pre-vote from S1 to S3; S2 times out; release'].map(
       (start) => `${start}; S3 asks S2 for a vote in the term of S2; then; S2 asks S3 for a vote in the term of S3`,
@@ -48,12 +56,15 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-heartbeat',
     rule: "A node keeps its vote when it hears from that term's leader.",
     section: '§5.2',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
     script: [
       ...rivals('S2 reaches S1 once').slice(0, 2),
       // The voter lacks an entry, so it rejects a no-op that would put its log ahead.
       `S1 commits 1 with S2; S1 restarts; S1 pauses; S2 is elected by S3; S2 reaches S3 once
        S1 resumes; S1 asks S3 for a vote in the term of S2`,
+      `S1 commits 1 with S2; S1 restarts; hold the pre-vote from S2 to S1; S2 is elected by S3; S2 reaches S3 once
+       release; S1 asks S3 for a vote in the term of S2`,
       ...rivals('S2 reaches S1 once').slice(2),
     ],
   },
@@ -61,6 +72,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-crash',
     rule: 'A vote survives a crash.',
     section: 'Figure 2',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
     covers: ['vote-lost-on-restart'],
     script: rivalsAround('S1 crashes'),
@@ -69,6 +81,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-power-failure',
     rule: 'A vote is on disk before it is sent.',
     section: 'Figure 2',
+    specifiedBy: ['HandleRequestVoteRequest', 'PersistentBeforeAnswer'],
     properties: ONE_LEADER,
     covers: ['votes-before-sync'],
     script: rivalsAround('S1 loses power'),
@@ -77,6 +90,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'shorter-log',
     rule: 'A node refuses a candidate whose log ends earlier in the same term.',
     section: '§5.4.1',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: COMPLETE,
     covers: ['no-up-to-date-check'],
     script: 'S1 commits 1 with S2; S3 asks S2 for a vote; then; read at S3 with S2',
@@ -85,6 +99,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'longer-older-log',
     rule: 'A node refuses a candidate whose log is longer, but ends in an earlier term.',
     section: '§5.4.1',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: COMPLETE,
     script: `write 5 at S1; S2 is elected by S3; S2 commits 1 with S3
              S1 asks S3 for a vote with a longer log; then; read at S1 with S3`,
@@ -92,17 +107,25 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
   {
     name: 'vote-after-pre-vote',
     rule: 'A node compares the logs again after its pre-vote.',
-    section: 'thesis §9.6',
+    section: '§5.4.1',
+    specifiedBy: ['HandleRequestVoteRequest'],
     properties: COMPLETE,
-    script: behindLeader(
-      'hold the pre-vote from S2 to S3',
-      `S1 commits 1 with S2; S2 gives up on its leader; release; S3 asks S2 for a vote; then; read at S3 with S2`,
-    ).toReversed(),
+    script: [
+      ...behindLeader('hold the pre-vote from S2 to S3', '').toReversed(),
+      // A leader that checks its quorum has stepped down by then. S3 stays a term ahead of its next election.
+      'S3 times out; hold the pre-vote from S2 to S3; S1 is elected by S2',
+    ].map(
+      (
+        way,
+      ) => `${way}; S1 commits 1 with S2; S2 gives up on its leader; release; S3 asks S2 for a vote after its pre-vote
+                then; read at S3 with S2`,
+    ),
   },
   {
     name: 'late-pre-vote',
     rule: 'A candidate does not count a pre-vote as a vote.',
-    section: 'thesis §9.6',
+    section: '§5.2',
+    specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety'],
     covers: ['pre-votes-count-as-votes'],
     script: `hold the pre-vote from S2 to S3; S3 times out; release
@@ -112,15 +135,25 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'half-of-the-votes',
     rule: 'Two of four nodes elect no leader.',
     section: '§5.2',
+    specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety'],
     covers: ['half-is-a-quorum'],
-    script: `S2 asks S1 for a vote
-             then; S2 commits 1 with S1; S3 asks S4 for a vote; S3 commits 1 with S4; read at S3 with S4`,
+    // If three nodes must commit, the only harm is a second leader in the same term.
+    script: [
+      `hold the pre-vote from S1 to S3; hold the pre-vote from S4 to S3; S2 asks S1 for a vote
+       release; S3 asks S4 for a vote in the term of S2`,
+      `S3 pauses; S4 pauses; S2 times out; S2 times out; S2 asks S1 for a vote; S2 pauses
+       S3 resumes; S3 reaches the term of S2; S4 resumes; S3 asks S4 for a vote in the term of S2; S2 resumes`,
+      'S2 asks S1 for a vote',
+    ].map(
+      (way) => `${way}; then; S2 commits 1 with S1; S3 asks S4 for a vote; S3 commits 1 with S4; read at S3 with S4`,
+    ),
   },
   {
     name: 'minority-of-the-votes',
     rule: 'Two of five nodes elect no leader, however often one of them votes.',
     section: '§5.2',
+    specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety', ...COMPLETE],
     script: `S4 asks S5 for a vote; S4 asks S5 for a vote
              then; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3; S4 reaches the term of S1
@@ -130,8 +163,14 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'votes-of-two-terms',
     rule: 'A candidate forgets its votes when it campaigns again.',
     section: '§5.2',
+    specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety', ...COMPLETE],
-    script: `S4 asks S3 for a vote; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3
-             S4 reaches the term of S1; S4 asks S5 for a vote; then; read at S4 with S5`,
+    script: [
+      `S4 asks S3 for a vote; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3
+       S4 reaches the term of S1; S4 asks S5 for a vote; then; read at S4 with S5`,
+      // With pre-votes, S4 can campaign only while its log is as good as the others'.
+      `S4 asks S3 for a vote; S4 asks S5 for a vote
+       then; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3; read at S4 with S5`,
+    ],
   },
 ];

@@ -7,8 +7,8 @@ import { caseSteps, playCase, playSteps } from '../../support/cases.js';
 
 const server = (mistake = 'none') => ({ system: 'tcp-raft', systemOptions: { mistake } });
 
-/** The cases that the design of this server rules out: it has one connection to a peer, and none of those features. */
-const RULED_OUT = /overtaken|heartbeat-at|pre-vote|snapshot|compaction/;
+/** This server has one connection to a peer, sends its entries with each heartbeat, and has no pre-votes or snapshots. */
+const OUT_OF_REACH = /overtaken|heartbeat-at|pre-vote|snapshot|compaction/;
 
 describe('a server without a trace', () => {
   it.each([3, 4, 5])(
@@ -17,13 +17,16 @@ describe('a server without a trace', () => {
       const names = CONFORMANCE_CASES.filter(
         (each) => each.nodes === nodes && !each.needs.includes('remove-member'),
       ).map(({ name }) => name);
-      const steps = names.flatMap(caseSteps).map((step, at) => withNemesisOptions(step, { episode: String(at + 1) }));
+      const steps = names
+        .flatMap(caseSteps)
+        .map((step, at) => withNemesisOptions(step, { episode: String(at + 1), unreached: 'allowed' }));
       const { verdict, cases = [] } = await playSteps(server(), steps);
       const having = (result: string) => cases.filter((each) => each.result === result).map(({ name }) => name);
       expect([verdict, cases.map(({ name }) => name)]).toEqual(['valid', names]);
-      expect(having('passed').filter((name) => RULED_OUT.test(name))).toEqual([]);
+      expect(having('passed').filter((name) => OUT_OF_REACH.test(name))).toEqual([]);
+      expect(having('ruled-out')).toEqual(names.filter((name) => name.includes('pre-vote')));
       expect(having('passed').length).toBeGreaterThanOrEqual(
-        Math.floor(0.9 * names.filter((name) => !RULED_OUT.test(name)).length),
+        Math.floor(0.9 * names.filter((name) => !OUT_OF_REACH.test(name)).length),
       );
     },
   );
@@ -38,7 +41,9 @@ describe('a server without a trace', () => {
     ['compares-only-terms', 'shorter-log'],
     ['compares-only-lengths', 'longer-older-log'],
     ['half-is-enough', 'half-of-the-votes'],
+    ['half-elects', 'half-of-the-votes'],
     ['half-is-enough', 'commit-by-half'],
+    ['counts-unsynced-self', 'entry-of-leader'],
     ['keeps-votes', 'votes-of-two-terms'],
     ['counts-old-votes', 'late-vote-at-candidate'],
     ['obeys-old-leaders', 'deposed-leader'],
@@ -61,10 +66,38 @@ describe('a server without a trace', () => {
   });
 });
 
-it('a step that stalls is named with its reason, and changes no verdict', async () => {
-  const { verdict, cases } = await playSteps(server(), raftSteps('S1 commits 1 with S2; S3 is elected by S2'));
-  expect(verdict).toBe('valid');
+it.each([
+  ['unknown', 'unknown'],
+  ['allowed', 'valid'],
+])('a step that stalls is named with its reason, and with unreached=%s its run is %s', async (unreached, wanted) => {
+  const steps = raftSteps('S1 commits 1 with S2; S3 is elected by S2');
+  const { verdict, cases, checks } = await playSteps(
+    server(),
+    steps.map((step) => withNemesisOptions(step, { unreached })),
+  );
+  expect(verdict).toBe(wanted);
   expect(cases).toMatchObject([{ result: 'not-reached', step: 'S3 is elected by S2', reason: 'S3 is refused' }]);
+  expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toContain('stalled at "S3 is elected by S2"');
+});
+
+it('a script that begins with "try" does not pass if every step stalls', async () => {
+  expect((await playSteps(server(), raftSteps('try; S2 replicates to S3; release'))).verdict).toBe('unknown');
+});
+
+it.each([
+  ['none', { result: 'passed' }, 'valid'],
+  ['half-elects', { result: 'not-reached', departure: 'BecomeLeader' }, 'unknown'],
+])('with the mistake %s, a script that shows no harm has %j', async (mistake, result, verdict) => {
+  const steps = raftSteps('S2 asks S4 for a vote', { rules: ['BecomeLeader'] });
+  expect(await playSteps(server(mistake), steps)).toMatchObject({ verdict, cases: [result] });
+});
+
+it('Figure 8 finds the size of a batch that is no power of two', async () => {
+  const { cases } = await playCase(
+    { system: 'tcp-raft', systemOptions: { mistake: 'commits-old-terms', batch: 100 } },
+    'figure-8',
+  );
+  expect(cases?.[0]?.result).toBe('failed');
 });
 
 it.each([
@@ -86,10 +119,13 @@ it.each([
   },
 );
 
-it('a way that was too costly to repeat keeps a script from being ruled out', async () => {
+it('a script is ruled out only if each of its ways needs a missing feature', async () => {
   const impossible = 'hold the pre-vote from S2 to S3';
   const resultOf = async (script: string) => (await playSteps(server(), raftSteps(script))).cases?.[0]?.result;
   expect(await resultOf(impossible)).toBe('ruled-out');
+  const futile = 'write 1 at S1; S1 sends only heartbeats to S2';
+  expect(await resultOf(futile)).toBe('not-reached');
+  expect(await resultOf(`${futile}; or; ${impossible}`)).toBe('not-reached');
   expect(await resultOf(`S1 commits 500 with S2; S3 is elected by S2; or; ${impossible}`)).toBe('not-reached');
 });
 

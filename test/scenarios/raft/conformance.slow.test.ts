@@ -24,6 +24,17 @@ it.each([
   expect(await playCase({ system: 'raft' }, name)).toMatchObject({ verdict: 'valid', cases: [{ result: 'passed' }] });
 });
 
+it.each([
+  'vote-after-pre-vote',
+  'vote-after-heartbeat',
+  'votes-of-two-terms',
+  'heartbeat-at-conflicting-log',
+  'longer-log-of-follower',
+  'entry-of-leader',
+])('the reference reaches the case %s, although it has pre-votes and no-ops, and checks its quorum', async (name) => {
+  expect(await playCase({ system: 'raft' }, name)).toMatchObject({ verdict: 'valid', cases: [{ result: 'passed' }] });
+});
+
 it('a Maelstrom node that does not sync its log fails a case, and passes it if it does', async () => {
   const careless = { ...MAELSTROM, systemOptions: { ...MAELSTROM.systemOptions, args: '--bug no-fsync' } };
   expect((await playCase(careless, 'entry-after-power-failure')).cases?.[0]?.result).toBe('failed');
@@ -71,7 +82,7 @@ it('a role that the cluster lacks is refused', async () => {
 it('a run says at which step its script has stalled', async () => {
   const { checks } = await playSteps({ system: 'raft' }, raftSteps('S2 resumes', { name: 'mine' }));
   const { summary } = checks.find(({ checker }) => checker === 'evidence') ?? {};
-  expect(summary).toContain('The script "mine" stalled at "S2 resumes": S2 is neither paused nor down.');
+  expect(summary).toContain('the script "mine" stalled at "S2 resumes": S2 is neither paused nor down.');
 });
 
 it('a server that finishes its start only with a quorum gets one in time', async () => {

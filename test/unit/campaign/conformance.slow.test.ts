@@ -91,7 +91,7 @@ const stalling: Change = (names) => ({
 });
 
 const unread: Change = (names) => ({
-  cases: names.map((name) => ({ name, result: 'ruled-out', noMessages: true, elections: 0 })),
+  cases: names.map((name) => ({ name, result: 'not-reached', noMessages: true, elections: 0 })),
 });
 
 function serversOf(build: string): typeof SERVERS {
@@ -124,13 +124,13 @@ describe('a run of cases', () => {
     }
   });
 
-  it('rules out the cases of other sizes, and those that need an excluded fault, each with its reason', async () => {
+  it('does not reach the cases of other sizes, or those that need an excluded fault, each with its reason', async () => {
     const { state } = await suiteFor({ nodes: 3, without: ['kill'] });
     for (const { name, nodes, needs = [] } of CONFORMANCE_CASES) {
       const row = state.cases.find((each) => each.name === name);
       if (nodes !== 3) expect(row?.reason).toBe(`it needs ${nodes} nodes, and you passed --nodes 3`);
       else if (needs.includes('kill')) expect(row?.reason).toBe('your choice of faults rules out kill');
-      expect(row?.result).toBe(nodes !== 3 || needs.includes('kill') ? 'ruled-out' : 'unplayed');
+      expect(row?.result).toBe(nodes !== 3 || needs.includes('kill') ? 'not-reached' : 'unplayed');
     }
   });
 
@@ -151,13 +151,20 @@ describe('a run of cases', () => {
     expect(casesNamed(FIRST.name, { ...REFERENCES, scenarios: new Map([[own.name, own]]) })).toEqual([]);
   });
 
-  it('rules nothing out for silent nodes, if another run or shard has steered them', async () => {
+  it('gives nothing up for silent nodes, if another run or shard has steered them', async () => {
     const [steered, silent] = [await suiteFor({}), await suiteFor({})];
     steered.learn([FIRST], { verdict: 'invalid', cases: [{ name: FIRST.name, result: 'failed', elections: 1 }] });
     for (const suite of [steered, silent]) suite.learn([], { verdict: 'valid', ...unread([LOT], {} as RunRequest) });
     expect(silent.state.noMessages).toBe(true);
     for (const state of [steered.state, joinSuites([silent.state, steered.state])])
       expect(describeSuite(state)).toMatch(new RegExp(`1 failed, ${NAMES.length - 1} still to play`));
+  });
+
+  it('gives no second try to a case beside a departure from its rule', async () => {
+    const suite = await suiteFor({});
+    const cases = [{ name: FIRST.name, result: 'not-reached', departure: 'BecomeLeader', elections: 2 } as const];
+    suite.learn([FIRST], { verdict: 'valid', cases });
+    expect(suite.open()).not.toContain(FIRST);
   });
 
   it('passes no case if a check of safety was undecided', async () => {
@@ -273,18 +280,25 @@ describe("a server's hunt", () => {
     expect(partly(record).toSorted()).toEqual(CHECKED.map(({ name }) => name).toSorted());
   });
 
+  it('loses the ticks of the cases that a flag forbids', async () => {
+    const { record } = await hunted({ ...ETCD, nodes: 3 }, { runs: 30 });
+    expect(namesWith(record, 'not-reached')).toContain('half-of-the-votes');
+    expect(partly(record)).toContain('Election Safety');
+    expect(partly(record)).not.toContain('One vote in a term');
+  });
+
   it('stops steering nodes whose messages are unread', async () => {
     const { record, made } = await hunted(ETCD, { runs: 10 }, unread);
     expect(made.filter((run) => casesIn(run).length > 0)).toHaveLength(1);
-    expect(namesWith(record, 'ruled-out')).toEqual(NAMES);
+    expect(namesWith(record, 'not-reached')).toEqual(NAMES);
   });
 
   it.each([
     ['the size of the cluster', { nodes: 7 }, undefined],
     ['unread messages', {}, unread],
-  ])('earns no tick if all cases are ruled out by %s', async (_, options, change) => {
+  ])('earns no tick if no case is reached because of %s', async (_, options, change) => {
     const { record } = await hunted({ ...ETCD, ...options }, { runs: 4 }, change);
-    expect(namesWith(record, 'ruled-out')).toEqual(NAMES);
+    expect(namesWith(record, 'not-reached')).toEqual(NAMES);
     expect(partly(record).toSorted()).toEqual(CHECKED.map(({ name }) => name).toSorted());
   });
 
@@ -369,6 +383,27 @@ describe('nights', () => {
     expect(third.played.toSorted()).toEqual([...first.played, ...second.played].toSorted());
   });
 
+  it('play the suite again after a change of the adapter, and so does a resumed one', async () => {
+    const path = join((await smallEnvironment()).store.path, 'bugs');
+    mkdirSync(path);
+    const withAdapter = (settings: string): typeof SERVERS => {
+      const servers = serversOf('one');
+      const etcd = { ...(servers.systems.get('etcd') as never as object), settingsHash: () => settings };
+      return { ...servers, systems: new Map([['etcd', etcd as never]]) };
+    };
+    const night = async (seed: number, settings: string) => {
+      const bugs = await openBugFolder(path, { name: ETCD.system });
+      return hunted({ ...ETCD, seed }, { runs: 16, catalogue: withAdapter(settings), bugs });
+    };
+    const first = await night(1, 'one');
+    expect(first.played).not.toEqual([]);
+    expect((await night(2, 'one')).played).toEqual([]);
+    expect((await night(3, 'two')).played.toSorted()).toEqual(first.played.toSorted());
+    const { record: earlier } = await hunted(ETCD, { runs: 16, catalogue: withAdapter('one') });
+    const resumed = await hunted(ETCD, { runs: 60, catalogue: withAdapter('two'), earlier });
+    expect(resumed.played.toSorted()).toEqual(first.played.toSorted());
+  });
+
   it('play the suite again with other options of the system', async () => {
     const path = join((await smallEnvironment()).store.path, 'bugs');
     mkdirSync(path);
@@ -397,7 +432,9 @@ describe('a certification', () => {
     const made: RunOptions[] = [];
     const environment = await smallEnvironment({ pool: poolOf(made, change) });
     const nemeses = new Map(
-      [...REFERENCES.nemeses].filter(([name]) => ['kill', 'pause', 'raft-script'].includes(name)),
+      [...REFERENCES.nemeses].filter(([name]) =>
+        ['kill', 'pause', 'power', 'disk', 'membership', 'raft-script'].includes(name),
+      ),
     );
     const catalogue = { ...environment.catalogue, nemeses };
     const { record, folder } = await certify({ ...SMALL, nodes: undefined }, { ...environment, catalogue });

@@ -16,7 +16,7 @@ const WITHOUT_CASE: Readonly<Record<string, string>> = {
   'snapshot-discards-suffix': 'it needs a snapshot that ends within a matching log',
   'removed-leader-counts-itself': 'the removed leader must then lose an election to one of two others',
   'snapshot-omits-configuration': 'no case has both a snapshot and a change of members',
-  'counts-unsynced-self': 'no step slows a disk',
+  'uses-committed-configuration': 'its harm needs a change that is committed without the next leader knowing so',
 };
 
 it('each defect of the specification has a case, or a reason why it has none', () => {

@@ -1,14 +1,16 @@
 // A plain Raft server: JSON lines over one connection to each peer, and HTTP for clients.
 //
-//   tcp-raft.cjs ID NODES [MISTAKE]
+//   tcp-raft.cjs ID NODES [MISTAKE [BATCH]]
 //
-// It is correct unless MISTAKE names one of the places below that ask `makes`.
+// It is correct unless MISTAKE names one of the places below that ask `makes`. With BATCH, a leader begins its term with a
+// no-op, and sends at most so many entries at once.
 const fs = require('node:fs');
 const http = require('node:http');
 const net = require('node:net');
 const readline = require('node:readline');
 
-const [me, all, mistake] = process.argv.slice(2);
+const [me, all, mistake, batchText = '0'] = process.argv.slice(2);
+const batch = Number(batchText);
 const peers = all.split(',').filter((node) => node !== me);
 const [PEER_PORT, CLIENT_PORT, ELECTION_MS, HEARTBEAT_MS] = [7000, 8080, 200, 50];
 
@@ -77,13 +79,26 @@ function lead() {
   role = 'leader';
   for (const peer of peers) [next[peer], match[peer]] = [log.length, (makes('keeps-match') && match[peer]) || 0];
   votes.clear();
+  if (batch > 0) append({});
   peers.forEach(replicate);
+}
+
+function append(command) {
+  log.push({ term, command });
+  if (!makes('counts-unsynced-self')) return store();
+  fs.writeFileSync('state.new', JSON.stringify({ term, vote, log }));
+  const file = fs.openSync('state.new', 'r');
+  fs.fsync(file, () => {
+    fs.closeSync(file);
+    store();
+  });
 }
 
 function replicate(peer) {
   const prevLogIndex = next[peer] - 1;
   const previous = { prevLogIndex, prevLogTerm: log[prevLogIndex].term };
-  send(peer, { type: 'AppendEntries', ...previous, entries: log.slice(next[peer]), leaderCommit: committed });
+  const entries = log.slice(next[peer], batch > 0 ? next[peer] + batch : undefined);
+  send(peer, { type: 'AppendEntries', ...previous, entries, leaderCommit: committed });
 }
 
 function commit() {
@@ -119,7 +134,7 @@ const HANDLERS = {
   },
   RequestVoteResponse(from, { term: given, voteGranted }) {
     const counts = (given === term || makes('counts-old-votes')) && role === 'candidate';
-    if (counts && voteGranted && isQuorum(votes.add(from).size)) lead();
+    if (counts && voteGranted && isQuorum(votes.add(from).size + (makes('half-elects') ? 0.5 : 0))) lead();
   },
   AppendEntries(_, { term: led, prevLogIndex, prevLogTerm, entries, leaderCommit }) {
     const refusal = { type: 'AppendEntriesResponse', success: false };
@@ -175,8 +190,7 @@ const clients = http.createServer((request, response) => {
   if (kind === 'status') return answer(200, { role, term });
   if (role !== 'leader') return answer(421, null);
   if (kind === 'read' && makes('reads-locally')) return answer(200, values.get(key) ?? null);
-  log.push({ term, command: { key, ...(kind === 'write' && { value: Number(value) }) } });
-  store();
+  append({ key, ...(kind === 'write' && { value: Number(value) }) });
   waiting.set(last(), { term, answer });
   peers.forEach(replicate);
 });

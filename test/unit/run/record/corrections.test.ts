@@ -33,7 +33,7 @@ it.each([
   [17, stored('kill', OF_LINUX), 'a JVM'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
-  [31, stored('raft-script'), 'resending their logs'],
+  [32, stored('raft-script'), 'a script that stalls'],
   [30, stored('kill:after=calm,until=end,kill:after=heal,until=served'), 'stopped too many nodes'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
   [6, stored('kill', { options: runOptions({ system: 'pysyncobj' }) }), "PySyncObj's node"],

@@ -31,6 +31,15 @@ it.each([
   );
 });
 
+it.each([
+  ['too many steps', 'S1 crashes;'.repeat(1001), /^a script has more than 1,000 steps$/],
+  ['500,000 steps', 'S1 crashes;'.repeat(500_000), /^a script has more than 100,000 characters$/],
+  ['a long step', 'S1 crashes '.repeat(5000), /^the step ".{100}…" has more than 100 characters$/],
+  ['a colour code', '\u001b[31mS1 crashes', /^the step "\\u001b\[31mS1 crashes" has a control character/],
+])('a script with %s gets a short refusal', (_, script, message) => {
+  expect(() => raftSteps(script)).toThrow(message);
+});
+
 it('the highest role gives the size, and a restart kills only a node that runs', () => {
   expect(raftSteps('S1 crashes; or; S5 pauses')[0]?.nodes).toBe(5);
   const faults = (text: string) => parseScripts(text).flatMap(faultsOfScript);

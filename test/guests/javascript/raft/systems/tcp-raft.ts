@@ -2,12 +2,14 @@ import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
 
 export default defineSystem({
   name: 'tcp-raft',
-  options: z.object({ mistake: z.string().default('none') }),
+  options: z.object({ mistake: z.string().default('none'), batch: z.coerce.number().default(0) }),
   offers: ['read', 'write'],
   defaultNodes: 3,
   node: {
     program: new URL('../tcp-raft.cjs', import.meta.url),
-    command: ({ id, nodes, options }) => ({ command: ['tcp-raft', id, nodes.join(), options.mistake] }),
+    command: ({ id, nodes, options }) => ({
+      command: ['tcp-raft', id, nodes.join(), options.mistake, `${options.batch}`],
+    }),
     clientPort: 8080,
     peerPorts: [7000],
   },
