@@ -12,6 +12,17 @@ function command(text: string) {
   return quickAssay(folder, text.split(' '), { DOCKER_HOST: `unix://${folder}/no.sock` });
 }
 
+function folderWithScript(script: string): string {
+  const folder = temporaryFolder();
+  mkdirSync(join(folder, 'scenarios'));
+  writeFileSync(
+    join(folder, 'scenarios/mine.ts'),
+    `import { defineScenario, raftSteps } from 'assay/plugin';
+     export default defineScenario({ name: 'mine', steps: raftSteps('${script}') });`,
+  );
+  return folder;
+}
+
 it('`assay list cases` shows each case', async () => {
   const { stdout } = await command('list cases');
   for (const { name, rule } of CONFORMANCE_CASES) expect(stdout).toMatch(`${name.padEnd(10)} ${rule}`);
@@ -39,16 +50,15 @@ it('a case that is ruled out leaves its own run unknown', async () => {
 });
 
 it('a scenario whose script stalls is unknown, and names the step', async () => {
-  const folder = temporaryFolder();
-  mkdirSync(join(folder, 'scenarios'));
-  writeFileSync(
-    join(folder, 'scenarios/stalls.ts'),
-    `import { defineScenario, raftSteps } from 'assay/plugin';
-     export default defineScenario({ name: 'stalls', steps: raftSteps('S1 commits 1 with S2; S3 is elected by S2') });`,
-  );
-  const { stdout, exitCode } = await quickAssay(folder, ['run', 'raft', '--scenario', 'stalls']);
+  const folder = folderWithScript('S1 commits 1 with S2; S3 is elected by S2');
+  const { stdout, exitCode } = await quickAssay(folder, ['run', 'raft', '--scenario', 'mine']);
   expect(stdout.replace(/\s+/g, ' ')).toContain('stalled at "S3 is elected by S2"');
   expect(exitCode).toBe(2);
+});
+
+it('a scenario with a wrong script is refused with its own line, and with none of Assay', async () => {
+  const { stderr } = await quickAssay(folderWithScript('S1 explodes'), ['run', 'raft', '--scenario', 'mine']);
+  expect(stderr.match(/^ +at .*/gm)).toEqual([expect.stringContaining('mine.ts')]);
 });
 
 it('Docker cannot stage the cases, and names the simulator', async () => {

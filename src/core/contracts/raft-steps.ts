@@ -184,6 +184,11 @@ export function faultsOfScript({ steps, harm }: Script): FaultKind[] {
   return [...new Set(kinds)].filter((kind) => kind !== undefined);
 }
 
+/** How reports call a script that has no name of its own. */
+export function nameOfScript(text: string): string {
+  return (text !== BY_LOT && parseScripts(text)[0]?.steps[0]?.text) || BY_LOT;
+}
+
 /** The size of the cluster for which the scripts are written. */
 export function nodesOfScripts(scripts: readonly Script[]): number {
   const roles = scripts.flatMap(({ steps, harm }) => [...steps, ...harm].flatMap((each) => each.roles));

@@ -4,9 +4,13 @@ import { packageFolder } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { asError, framesOf } from '../../core/kernel/thrown.js';
 
-/** The frames of a thrown value, down to the last one that is not Assay's own. */
+/**
+ * The frames of a thrown value, down to the last one that is not Assay's own. If Assay has refused a plugin's input, only the
+ * plugin's frames matter.
+ */
 export function pluginStack(thrown: unknown): string[] {
   const frames = framesOf(asError(thrown));
+  if (thrown instanceof AssayError) return frames.filter((frame) => usersFileOf(frame) !== undefined);
   return frames.slice(0, frames.findLastIndex((frame) => usersFileOf(frame) !== undefined) + 1);
 }
 

@@ -2,6 +2,7 @@ import type { NemesisScript } from '../../core/contracts/nemesis.js';
 import {
   BY_LOT,
   faultsOfScript,
+  nameOfScript,
   parseScripts,
   parseStep,
   type RaftStep,
@@ -66,7 +67,7 @@ export class ScriptPlayer {
     const { load, signal, clock } = this.context;
     const scripts = text === BY_LOT ? undefined : parseScripts(text);
     const played: PlayedScript = {
-      name: given ?? scripts?.[0]?.steps[0]?.text ?? BY_LOT,
+      name: given ?? nameOfScript(text),
       rules,
       isOptional,
       attempts: [],

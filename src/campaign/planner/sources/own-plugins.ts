@@ -4,6 +4,7 @@ import { workloadsOf } from '../../../run/catalogue/combined-workloads.js';
 import { chosenSchedules } from '../../drawing/any-nemesis.js';
 import { isLeftOut } from '../../drawing/scenario-table.js';
 import { ownNemesesOf, usersScenariosOf, usersWorkloadsOf } from '../../drawing/users-plugins.js';
+import { missedScriptsOf } from '../../runs/missed-scripts.js';
 import type { Search } from '../search.js';
 import { type OfferedRun, type OfferedSteps, offerOf, type SharedSource } from '../source.js';
 import { episodesOf, runOf } from './written-scenarios.js';
@@ -77,10 +78,13 @@ export function ownPlugins({ drawer, record, avoidance, episodes }: Search): Sha
           options.nemeses.map(({ name }) => name),
         );
       }
-      // A run may end before its last episodes.
+      // A run may end before its last episodes, and a script may not reach its situation.
+      const missed = missedScriptsOf(made[0]).map(({ episode }) => episode);
       countIn(
         'ownScenarios',
-        origins.slice(0, countEpisodes(made[0].options) || undefined).map(({ name }) => name),
+        origins
+          .slice(0, countEpisodes(made[0].options) || undefined)
+          .flatMap(({ name }, at) => (missed.includes(at + 1) ? [] : name)),
       );
     },
   };

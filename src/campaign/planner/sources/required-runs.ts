@@ -11,8 +11,9 @@ import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
-import { drawWhole } from '../../drawing/one-scenario.js';
+import { drawWhole, leftOutScenario } from '../../drawing/one-scenario.js';
 import { formatMs } from '../../drawing/option-space.js';
+import { missedScriptsOf } from '../../runs/missed-scripts.js';
 import { atPace, type RequiredRun } from '../requirement.js';
 import type { Search } from '../search.js';
 import type { Source } from '../source.js';
@@ -69,6 +70,9 @@ export function requiredRuns({ drawer: { target }, record, environment }: Search
     },
     learnRequired(required, run) {
       if (required.kind === 'cases') required.suite.learn(required.batch, run);
+      if (required.kind !== 'scenario') return;
+      const [missed] = missedScriptsOf(run);
+      if (missed) record.leftOut.push(leftOutScenario(required.scenario, missed.reason));
     },
   };
 }
