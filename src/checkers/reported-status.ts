@@ -14,7 +14,14 @@ import { dedupeMarked } from './dedupe-marked.js';
 import { worthListing } from './listed-anomalies.js';
 import { MembershipComparer } from './replicas/configurations.js';
 import { DigestComparer } from './replicas/digests.js';
-import { FaultAllowances, findingAt, type LossyFaultKinds, WIPED } from './replicas/node-faults.js';
+import {
+  describeSyncs,
+  FaultAllowances,
+  findingAt,
+  type LastMoments,
+  type LossyFaultKinds,
+  WIPED,
+} from './replicas/node-faults.js';
 import { type ClusterQuorum, ENTRIES_LOST_RULE, LostEntriesCheck } from './replicas/short-logs.js';
 import { type CounterDrop, CounterResetDetector } from './restarting-counter.js';
 
@@ -64,7 +71,7 @@ interface Fall {
    * The period in which the node reported the higher term. Set only if the length of this period is the only evidence
    * that the term was on disk.
    */
-  readonly reported?: { readonly fromUs: Micros; readonly toUs: Micros };
+  readonly reported?: { readonly fromUs: Micros; readonly toUs: Micros; readonly moments: LastMoments };
   /** Whether the process is known to have restarted. */
   restarted?: boolean;
   /** Details of a commit index's fall, used to decide whether it is really a counter that restarts with each term. */
@@ -112,8 +119,7 @@ interface Reports {
 interface LostTerm {
   readonly story: readonly string[];
   readonly timeUs: Micros;
-  readonly node: NodeId;
-  readonly reported: { readonly fromUs: Micros; readonly toUs: Micros };
+  readonly moments: LastMoments;
 }
 
 /** What the rules about logs and digests must know of a cluster. */
@@ -136,6 +142,8 @@ export interface StatusJudge extends Checker {
   takeDispute(): boolean;
   /** Receives a digest of the run's last phase. */
   observeAtRest(event: DigestEvent): void;
+  /** Receives each write and sync of a node, from a backend that sees them. */
+  observeDisk(timeUs: Micros, node: NodeId, step: string, path: string): void;
 }
 
 /**
@@ -224,6 +232,10 @@ class StatusChecker implements StatusJudge {
     this.digests.observe(node, digestsIn(applied), timeUs, true);
   }
 
+  observeDisk(timeUs: Micros, node: NodeId, step: string, path: string): void {
+    this.faults.syncs.observe(timeUs, node, step, path);
+  }
+
   hasDigests(): boolean {
     return this.digests.applies;
   }
@@ -233,7 +245,7 @@ class StatusChecker implements StatusJudge {
   }
 
   returnedWithLess(): NodeId[] {
-    return [...new Set([...this.logs.nodes(), ...this.lostTerms.map(({ node }) => node)])];
+    return [...new Set([...this.logs.nodes(), ...this.lostTerms.map(({ moments }) => moments.node)])];
   }
 
   reportsCounter(): boolean {
@@ -254,7 +266,8 @@ class StatusChecker implements StatusJudge {
     if (faults.wasRemoved(node, timeUs)) return 'no-member';
     if (isBlank && this.blanks.has('term')) return 'odd-status';
     if (!restarted || !reported) return undefined;
-    return faults.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US ? 'unsynced' : undefined;
+    const wasDelayed = faults.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US;
+    return wasDelayed ? faults.reasonForLoss(reported.moments, timeUs) : undefined;
   }
 
   /** @param restarts see {@link counterRestarts} */
@@ -283,10 +296,10 @@ class StatusChecker implements StatusJudge {
     const ofCounter = restarts.size > 0 ? 'odd-status' : undefined;
     for (const loss of logs.anomalies()) add(loss, ofCounter);
     for (const loss of logs.marked()) addLoss(loss, ofCounter ?? loss.reason);
-    for (const { node, story, timeUs, reported } of this.lostTerms) {
-      const excuse = faults.excuse('loses-data', node, reported.fromUs, timeUs);
-      const reason = excuse ?? faults.reasonForLoss(node, reported.fromUs, reported.toUs, timeUs);
-      addLoss(findingAt('term-fell', node, timeUs, story), reason);
+    for (const { story, timeUs, moments } of this.lostTerms) {
+      const excuse = faults.excuse('loses-data', moments.node, moments.fromUs, timeUs);
+      const reason = excuse ?? faults.reasonForLoss(moments, timeUs);
+      addLoss(findingAt('term-fell', moments.node, timeUs, story), reason);
     }
     for (const { finding, reason } of this.configurations.differences()) add(finding, reason);
     return { anomalies: [...anomalies, ...digests.anomalies()], ...dedupeMarked([...marked, ...digests.marked()]) };
@@ -548,6 +561,7 @@ class StatusChecker implements StatusJudge {
       const [first = term] = forgotten;
       const led = forgotten.some((each) => each.led);
       const wasDurable = !this.mayForget && (led || term.toUs - first.fromUs >= DURABLE_AFTER_US);
+      const moments = this.faults.lastMoments(node, first.fromUs, Math.max(term.toUs, this.faults.endedUs(node) ?? 0));
       if (!restarted || wasDurable) {
         const name = this.words.term;
         const when = restarted ? ', after a restart' : '';
@@ -566,16 +580,16 @@ class StatusChecker implements StatusJudge {
           mayRestart: !wasDurable,
           restarted,
           isBlank: value === 0 && lacksLeader(reports, status),
-          ...(!led && { reported: { fromUs: first.fromUs, toUs: term.toUs } }),
+          ...(!led && { reported: { fromUs: first.fromUs, toUs: term.toUs, moments } }),
         });
       } else if (!this.mayForget && (value > 0 || !lacksLeader(reports, status))) {
         const name = this.words.term;
         const story = [
           `${node} had reported ${name} ${term.value}, and restarted in ${name} ${lower.value}`,
+          ...describeSyncs(moments),
           `That is a violation only if the node had voted or answered in that ${name}.`,
         ];
-        const reported = { fromUs: first.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };
-        const lost = { node, story, reported, timeUs: lower.timeUs };
+        const lost = { story, moments, timeUs: lower.timeUs };
         if (this.lostTerms.push(lost) > 2 * MAX_LISTED) this.lostTerms.splice(MAX_LISTED, 1);
       }
     }

@@ -5,9 +5,10 @@ import { beganUsOf, type RunEvent } from '../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type FaultKind, nodesOf, stopsGracefully } from '../../core/ports/faults.js';
+import { type LastSyncs, SeenSyncs } from './seen-syncs.js';
 
 /** What a node has reported this long before its end is nearly always on its disk, so losing it earns a warning. */
 const USUALLY_DURABLE_US = 100_000;
@@ -25,12 +26,30 @@ export function findingAt(
   return { kind, title, story, operations: [], nodes: [node], fromUs: timeUs, toUs: timeUs };
 }
 
+/** The period from a node's first report of something that it has lost until the end of its process. */
+export interface LastMoments extends LastSyncs {
+  readonly node: NodeId;
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+/** The sentence of a story that says what the node's disk has shown, if it speaks against the node. */
+export function describeSyncs(moments: LastMoments): string[] {
+  const { node, syncedUs = 0, toUs } = moments;
+  const sentence = `${node} completed a sync at ${showTime(syncedUs)}, and had no write under way when it ended at ${showTime(toUs)}.`;
+  return hasSynced(moments) ? [sentence] : [];
+}
+
+const hasSynced = ({ syncedUs, wasStoring }: LastSyncs): boolean => syncedUs !== undefined && !wasStoring;
+
 /** The kinds of faults after which a system may lose committed entries by design. `any`: it needs no fault for that. */
 export type LossyFaultKinds = readonly FaultKind[] | 'any';
 
 /** What the faults of a run allow a correct replica to do. */
 export class FaultAllowances {
   readonly timeline = new Timeline();
+  /** Empty unless the backend sees syncs. */
+  readonly syncs = new SeenSyncs();
   /** When faults ended the node's processes. */
   private readonly endsUs = new Map<NodeId, Micros[]>();
 
@@ -63,9 +82,18 @@ export class FaultAllowances {
     return this.timeline.had({ trait, node, fromUs, toUs }) ? 'bad-disk' : undefined;
   }
 
-  /** Why it is no violation that a node lacks at `timeUs` what it had from `fromUs` until its end at `toUs`. */
-  reasonForLoss(node: NodeId, fromUs: Micros, toUs: Micros, timeUs: Micros): MarkReason {
+  /** Call it as soon as the loss shows, because old syncs are forgotten. A node may sync just before it reports. */
+  lastMoments(node: NodeId, fromUs: Micros, toUs: Micros): LastMoments {
+    return { node, fromUs, toUs, ...this.syncs.before(node, fromUs - USUALLY_DURABLE_US, toUs) };
+  }
+
+  /** Why it is no violation that a node lacks at `timeUs` what it had in its last moments. */
+  reasonForLoss(moments: LastMoments, timeUs: Micros): MarkReason {
+    const { node, fromUs, toUs } = moments;
     if (this.mayHaveLost(timeUs)) return 'lossy-design';
+    // While the thread that would store it is paused, others may sync.
+    const wasPaused = this.timeline.had({ kind: 'pause', node, fromUs, toUs: fromUs });
+    if (hasSynced(moments) && !wasPaused) return 'unacknowledged';
     return this.longestFreeUs(node, fromUs, toUs) < USUALLY_DURABLE_US ? 'unsynced' : 'unacknowledged';
   }
 

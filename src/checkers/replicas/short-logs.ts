@@ -8,7 +8,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
-import { type FaultAllowances, findingAt } from './node-faults.js';
+import { describeSyncs, type FaultAllowances, findingAt, type LastMoments } from './node-faults.js';
 
 export const ENTRIES_LOST_RULE = 'committed-entries-lost';
 
@@ -53,9 +53,8 @@ interface End {
 
 interface Setback {
   readonly had: Progress;
-  /** When the node first reported an entry that it has lost. */
-  readonly sinceUs: Micros;
-  readonly endedUs: Micros;
+  /** They begin when the node first reported an entry that it has lost. */
+  readonly moments: LastMoments;
   readonly end: End;
   /** A quorum of nodes that lacked a committed entry. */
   lacking?: readonly End[];
@@ -141,8 +140,12 @@ export class LostEntriesCheck {
       const { node, timeUs } = setback.end;
       const excuse = this.excuseOf(setback) ?? (this.oddFall && 'odd-status');
       if (!excuse && this.isProven(setback)) return [];
-      const reason = excuse ?? this.faults.reasonForLoss(node, setback.sinceUs, setback.endedUs, timeUs);
-      const story = [returned(setback), 'That is a violation only if the node had acknowledged the missing entries.'];
+      const reason = excuse ?? this.faults.reasonForLoss(setback.moments, timeUs);
+      const story = [
+        returned(setback),
+        ...describeSyncs(setback.moments),
+        'That is a violation only if the node had acknowledged the missing entries.',
+      ];
       return [{ ...findingAt(ENTRIES_LOST_RULE, node, timeUs, story), reason }];
     });
     return this.oddFall ? [{ ...this.oddFall, reason: 'odd-status' }, ...marked] : marked;
@@ -151,7 +154,7 @@ export class LostEntriesCheck {
   private setBack(log: Log, had: Progress, end: End): void {
     const sinceUs = log.rises.find(({ index }) => index > end.lastIndex)?.timeUs ?? had.timeUs;
     const endedUs = this.faults.endedUs(end.node) ?? end.timeUs;
-    log.open = { had, sinceUs, endedUs, end };
+    log.open = { had, moments: this.faults.lastMoments(end.node, sinceUs, endedUs), end };
     this.setbacks.push(log.open);
     const spare = this.setbacks.findIndex(({ lacking }, index) => index >= KEPT / 2 && !lacking);
     if (this.setbacks.length > KEPT) this.setbacks.splice(spare, 1);
@@ -201,7 +204,7 @@ export class LostEntriesCheck {
   }
 
   private anomalyOf(setback: Setback): Anomaly {
-    const { had, end, endedUs, lacking = [] } = setback;
+    const { had, end, moments, lacking = [] } = setback;
     const others = lacking.filter(({ node }) => node !== end.node);
     const too = others.length > 0 ? `, and ${enumerated(others.map(({ node }) => node))} lacked that entry too` : '';
     return {
@@ -209,7 +212,7 @@ export class LostEntriesCheck {
       title: `${returned(setback)}${too}`,
       story: [
         `${showTime(had.timeUs)}: ${end.node} reported that index ${had.index} was committed.`,
-        `${showTime(endedUs)}: its process was ended.`,
+        `${showTime(moments.toUs)}: its process was ended.`,
         ...[end, ...others].map(
           ({ node, timeUs, lastIndex }) => `${showTime(timeUs)}: the log of ${node} ended at index ${lastIndex}.`,
         ),

@@ -75,7 +75,7 @@ export const EXCUSE_RULES: Readonly<Record<MarkReason, ExcuseRule>> = {
 
   // Replicas
   'lossy-design': { effect: 'excused', because: 'the adapter says that the system may lose data under these faults' },
-  unsynced: { effect: 'excused', because: 'the node had no time to store the data that it lost' },
+  unsynced: { effect: 'excused', because: 'the node ended just after its report, and was not seen to finish storing' },
   unacknowledged: { effect: 'unproven', because: 'the node may never have acknowledged what it lost' },
   'unrepeated-digest': { effect: 'unproven', because: 'an index and its digest may have been read at different times' },
   'odd-status': { effect: 'unproven', because: "a field of the adapter's status seems not to mean what Assay expects" },

@@ -8,6 +8,7 @@ export function addFileOperations(run: RunContext): void {
   if (!run.hasGuests) return;
   hooks.add({
     onDiskStep: (timeUs, node, step, path, isStarting = false) => {
+      run.liveness.status.observeDisk(timeUs, node, step, path);
       files.findScratch(node, step, path);
       if (run.loadStartUs !== undefined && run.cluster?.nodes.includes(node))
         files.stepped(timeUs, node, step, path, isStarting);

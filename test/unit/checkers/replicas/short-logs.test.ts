@@ -63,7 +63,7 @@ describe('a node that returns with less', () => {
     expect([judge.conclude().caveat, judge.returnedWithLess()]).toEqual([undefined, []]);
   });
 
-  it('gets no warning if it had no time to store the entries', () => {
+  it('gets no warning if it was ended just after its report', () => {
     const late = judged([log(1.95, 'n2', 216, 216), killed(2, 'n2'), log(3, 'n2', 0, 121)]);
     expect([late.conclude().caveat, late.returnedWithLess()]).toEqual([undefined, ['n2']]);
     expect(markAfter([RETURN, fault(0.5, 2.5, { kind: 'disk-slow', nodes: ['n2'], byMs: 900 })])).toBe('valid');
