@@ -1,9 +1,9 @@
 import { relative } from 'node:path';
 import { AsyncErrorOwner } from '../backends/stray-errors.js';
 import { installVirtualTimers } from '../backends/virtual-timers.js';
-import { withoutBlankStatus } from '../core/contracts/adapter/blank-fields.js';
 import { misplacedFields } from '../core/contracts/adapter/complete-system.js';
 import { ADAPTER_FUNCTIONS, withSharedPreparation } from '../core/contracts/adapter/share-prepared.js';
+import { StatusReader } from '../core/contracts/adapter/status-values.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import { runHas } from '../core/contracts/revisions.js';
 import { count } from '../core/kernel/count.js';
@@ -58,6 +58,12 @@ interface Watched {
   readonly source: string;
 }
 
+function watchedOf(kind: string, plugin: { readonly name: string }): Watched {
+  const title = `${kind} ${plugin.name}`;
+  const file = fileOf(plugin);
+  return { kind, title, source: file ? `${title} (${relative('', file)})` : title };
+}
+
 interface Throws {
   readonly first: unknown;
   latest: unknown;
@@ -74,9 +80,10 @@ export class PluginErrorWatch {
   private readonly thrown = new Map<string, Throws>();
 
   /** Sentences about the fields and options of the adapter that have no effect. */
-  readonly ignored = new Set<string>();
+  private readonly ignored = new Set<string>();
 
   private clock: Clock | undefined;
+  private statuses: StatusReader | undefined;
 
   /** @param onStray receives errors that nobody could catch, such as a rejected promise that nobody awaits */
   constructor(private readonly onStray: (error: AssayError) => void) {}
@@ -89,10 +96,21 @@ export class PluginErrorWatch {
     );
   }
 
+  /** Sentences about all that the adapter has given in vain so far, also in its statuses. */
+  get unused(): string[] {
+    const { unchecked = [], ignored = [] } = this.statuses ?? {};
+    return [...unchecked, ...this.ignored, ...ignored];
+  }
+
   /** From now on, the timers that an adapter sets follow this virtual clock. */
   keepTime(clock: Clock): void {
     installVirtualTimers();
     this.clock = clock;
+  }
+
+  /** Whether the `status` of a user's adapter has thrown, or has returned what Assay refuses. */
+  get hasFailedInStatus(): boolean {
+    return this.hasThrownIn('status') || this.statuses?.hasRefused === true;
   }
 
   hasThrownIn(member: string): boolean {
@@ -103,17 +121,15 @@ export class PluginErrorWatch {
   watching(plan: RunPlan): RunPlan {
     const warn = (sentence: string): void => void this.ignored.add(sentence);
     misplacedFields(plan.system).forEach(warn);
-    const watch = <T extends { readonly name: string }>(kind: string, plugin: T, adapt?: Adapt): T => {
-      if (!isUsersPlugin(plugin)) return plugin;
-      const title = `${kind} ${plugin.name}`;
-      const file = fileOf(plugin);
-      return this.watch(plugin, { kind, title, source: file ? `${title} (${relative('', file)})` : title }, '', adapt);
-    };
+    const watch = <T extends { readonly name: string }>(kind: string, plugin: T, adapt?: Adapt): T =>
+      isUsersPlugin(plugin) ? this.watch(plugin, watchedOf(kind, plugin), '', adapt) : plugin;
+    if (isUsersPlugin(plan.system) && runHas(plan.options, 'dropsBlanks'))
+      this.statuses ??= new StatusReader(watchedOf('system', plan.system).source);
     const parts = partsOf(plan.workload);
     const system = withSharedPreparation(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn)));
     return {
       ...plan,
-      system: isUsersPlugin(plan.system) && runHas(plan.options, 'dropsBlanks') ? withoutBlankStatus(system) : system,
+      system: this.statuses?.reading(system) ?? system,
       workload:
         parts.length > 1
           ? combinedWorkload(parts, (part) => watch('workload', part))
@@ -140,17 +156,21 @@ export class PluginErrorWatch {
     return error;
   }
 
-  /** A warning about any exceptions that the run survived, and about what it ignored. */
+  /** A warning about any exceptions that the run survived, and about what it ignored. Unknown if that has cost a check. */
   conclude(): CheckResult | undefined {
     const all = [...this.thrown].filter(([, { first }]) => !(first instanceof AssayError));
-    if (all.length + this.ignored.size === 0) return undefined;
+    const { unused } = this;
+    if (all.length + unused.length === 0) return undefined;
     const sentences = all.map(([what, { first, times }]) => {
       const [place] = pluginStack(first);
       return `The ${what}, ${count(times, 'time')}: ${asError(first).message}${place ? `, ${place.trim()}` : ''}.`;
     });
     const facts = Object.fromEntries(all.map(([what, { first }]) => [what, pluginStack(first).join('\n')]));
-    const summary = [...sentences, ...this.ignored].join(' ');
-    return { checker: 'plugin-errors', verdict: 'valid', caveat: 'warning', summary, anomalies: [], facts };
+    const summary = [...sentences, ...unused].join(' ');
+    const result = { checker: 'plugin-errors', summary, anomalies: [], facts };
+    return this.statuses?.unchecked.length
+      ? { ...result, verdict: 'unknown' }
+      : { ...result, verdict: 'valid', caveat: 'warning' };
   }
 
   private watch<T extends object>(object: T, plugin: Watched, part: string, adapt?: Adapt): T {

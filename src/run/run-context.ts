@@ -196,6 +196,12 @@ export class RunContext {
     }
   }
 
+  /** Ends the run at once, with this error. */
+  fail(thrown: unknown): void {
+    this.keepError(thrown);
+    this.cutOff.abort();
+  }
+
   /** Stores an error for the run's record. Only the first is kept, because later ones follow from it. */
   keepError(thrown: unknown): void {
     const error = this.error ? thrown : this.plugins.blame(thrown);

@@ -91,6 +91,11 @@ export class RunLimiter {
     this.stop.abort();
   }
 
+  /** Ends the run as an interruption does. */
+  abort(): void {
+    this.stop.abort();
+  }
+
   /** Performs a part of the run that a limit may end. Errors caused by the cut are ignored. */
   async during(part: () => Promise<void>): Promise<void> {
     const { usersSignal, limits } = this;

@@ -121,8 +121,13 @@ export class Testbed {
   }
 
   enterSetup(): void {
-    this.run.enter('setup');
-    this.poller.watch().catch((error) => this.run.note(`the nodes' status is no longer polled: ${messageOf(error)}`));
+    const { run } = this;
+    run.enter('setup');
+    this.poller.watch().catch((error) => {
+      run.note(`the nodes' status is no longer polled: ${messageOf(error)}`);
+      // The checks would go on with the node's last status, and so blame the node or miss its mistakes.
+      if (run.plugins.hasFailedInStatus && !this.isOver && !run.signal.aborted) run.fail(error);
+    });
   }
 
   async untilLeader(): Promise<void> {

@@ -213,8 +213,8 @@ async function examineCluster(
     await cluster?.[Symbol.asyncDispose]();
     if (folder !== undefined) program?.saveLog({ folder, onWriteError: () => {} });
   }
-  if (plugins.ignored.size > 0) {
-    const detail = [...plugins.ignored].join('\n');
+  if (plugins.unused.length > 0) {
+    const detail = plugins.unused.join('\n');
     report({
       name: 'ignored',
       ...warning(detail, 'Correct or remove the field. Until then, each run prints a warning.'),

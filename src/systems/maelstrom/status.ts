@@ -13,9 +13,14 @@ export const statusSchema = z
     leader: z.string().nullish(),
     term: z.int().nullish(),
     commit_index: z.int().nullish(),
-    // A node may have fields of these names that mean something else.
-    last_index: z.int().optional().catch(undefined),
-    applied: z.object({ index: z.int(), digest: word, scope: word.exactOptional() }).optional().catch(undefined),
+    last_index: z.int().nullish(),
+    // Without a digest, a field of this name means something else, such as an index.
+    applied: z
+      .preprocess(
+        (given) => ((Object(given).digest ?? undefined) === undefined ? undefined : given),
+        z.object({ index: z.int(), digest: word, scope: word.exactOptional() }).optional(),
+      )
+      .optional(),
   })
   .transform(
     ({ role, leader, term, commit_index: commitIndex, last_index: lastIndex, applied }): NodeStatus => ({
@@ -24,7 +29,7 @@ export const statusSchema = z
       ...(leader && { leader }),
       ...(typeof term === 'number' && { term }),
       ...(typeof commitIndex === 'number' && { commitIndex }),
-      ...(lastIndex !== undefined && { lastIndex }),
+      ...(typeof lastIndex === 'number' && { lastIndex }),
       ...(applied && { applied }),
     }),
   );

@@ -80,9 +80,11 @@ describe('an exception in another part of a plugin names it, with the stack', ()
     workload: { create: (context: never) => ({ ...register.create(context), ...members }) },
   });
   const checker = { name: 'picky', reads: 'history', observe: boom, conclude: boom };
+  const status: System['status'] = async (...given) => (given[1] === 'n2' ? boom() : raft.status(...given));
 
   it.each([
     ['boom (system mine threw in client)', { system: { client: boom } }],
+    ['boom (system mine threw in status)', { system: { status } }],
     ['boom (workload mine threw in next)', workloadWith({ next: boom })],
     ['workload mine threw in learn: boom', workloadWith({ learn: boom })],
     ['boom (workload mine threw in finalReads)', workloadWith({ finalReads: boom })],
@@ -97,11 +99,12 @@ describe('an exception in another part of a plugin names it, with the stack', ()
   });
 
   it('as a warning if the run goes on', async () => {
-    const status: System['status'] = async (...given) => (given[1] === 'n2' ? boom() : raft.status(...given));
-    const { checks } = await runWith({ system: { status } });
+    const { checks } = await runWith({ system: { stateDigest: async () => boom() } });
     expect(checks.find(({ checker: name }) => name === 'plugin-errors')).toMatchObject({
       caveat: 'warning',
-      summary: expect.stringMatching(/^The system mine threw in status, 1 time: boom, at .*exceptions\.test\.ts:/),
+      summary: expect.stringMatching(
+        /^The system mine threw in stateDigest, \d+ times?: boom, at .*exceptions\.test\.ts:/,
+      ),
     });
   });
 
