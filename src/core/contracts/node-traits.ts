@@ -55,6 +55,12 @@ export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
   }
 }
 
+/** The ports on which a system's servers talk to each other. Empty if its adapter names none. */
+export function peerPortsOfSystem(system: WithNode): readonly number[] {
+  const { guest, image } = nodeTraitsOf(system);
+  return (guest ?? image)?.peerPorts ?? [];
+}
+
 /** Whether the nodes are guests: programs that the simulator runs, with its file system. */
 export function areGuests(system: WithNode, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
   const { program, guest, image } = nodeTraitsOf(system);

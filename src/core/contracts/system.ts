@@ -353,6 +353,8 @@ export interface GuestServer
    * Whether a script runs under the real `node`, like any Linux program. Default: it runs in the simulator's sandbox.
    */
   readonly native?: boolean;
+  /** The ports on which the nodes talk to each other. Raft's messages are read only there. Default: all ports. */
+  readonly peerPorts?: readonly number[];
 }
 
 /** A server that runs only in the simulator. */

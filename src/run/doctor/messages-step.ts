@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { nodeTraitsOf, peerPortsOfSystem } from '../../core/contracts/node-traits.js';
 import {
   PEER_FORMATS,
   type PeerDecoder,
@@ -105,7 +105,7 @@ export class MessagesStep {
     const given = Object.keys(types).length > 0 ? { ...plain, mapping: { ...types, ...plain.mapping } } : plain;
     const doubts = new Map<string, Doubt>();
     const withLinesOf = (all: readonly Doubt[]): PeerMessages => {
-      const { mapping, groups, witnesses, quorums, ...rest } = given;
+      const { mapping, groups, voters, witnesses, quorums, ...rest } = given;
       const lines = all.flatMap(({ line }) => line ?? []);
       return { ...rest, ...adapterFieldsOf(withLines(mappingOf(given, this.plan.system.name), lines)) };
     };
@@ -185,8 +185,8 @@ export class MessagesStep {
   }
 
   private get usualPorts(): readonly number[] | undefined {
-    const ports = nodeTraitsOf(this.plan.system).image?.peerPorts;
-    return ports?.length ? ports : undefined;
+    const ports = peerPortsOfSystem(this.plan.system);
+    return ports.length > 0 ? ports : undefined;
   }
 
   private read(given: PeerMessages): Reading {
@@ -213,7 +213,7 @@ export class MessagesStep {
         };
       };
       const ports = given.ports === 'all' ? [] : (given.ports ?? this.usualPorts ?? []);
-      reader = new PeerReader({ nodes, decoder, mapping, ports, voters: given.voters, mayHaveForgotten: () => true });
+      reader = new PeerReader({ nodes, decoder, mapping, ports, mayHaveForgotten: () => true });
     } catch (error) {
       return { given, types, judged: 0, unread: messageOf(error), doubts: [] };
     }

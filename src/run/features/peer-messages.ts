@@ -1,6 +1,6 @@
 import { RunFileWriter } from '../../backends/lines/saved-files.js';
 import { SERVER_LOGS_CHECK } from '../../conformance/server-logs.js';
-import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { peerPortsOfSystem } from '../../core/contracts/node-traits.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -33,8 +33,9 @@ export function addPeerMessages(run: RunContext): void {
   const syncs = hasGuests && !weaknesses.kill && !weaknesses.power ? new Map<NodeId, number>() : undefined;
   const forgetting = new Map<number, Forgetting>();
   const badDisks = new Set<NodeId>();
-  const ports = given.ports ?? nodeTraitsOf(system).image?.peerPorts ?? [];
+  const ports = given.ports ?? peerPortsOfSystem(system);
   const { shows } = options.schedule ?? {};
+  let hasSpoiltBytes = false;
   let loadUs = Number.POSITIVE_INFINITY;
 
   const reader = new PeerReader({
@@ -44,7 +45,6 @@ export function addPeerMessages(run: RunContext): void {
     ports: ports === 'all' ? [] : ports,
     durable: !weaknesses.kill,
     save: folder && ((file, line) => saved.add(file, line)),
-    voters: given.voters,
     votersAt: run.voters.at,
     raftWire: run.raftWire,
     cannotShow: given.cannotShow,
@@ -52,6 +52,7 @@ export function addPeerMessages(run: RunContext): void {
     syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
     loadUs: () => loadUs,
     mayHaveFailedWrite: (node) => badDisks.has(node),
+    mayHaveSpoiltBytes: () => hasSpoiltBytes,
     mayHaveForgotten: (node, timeUs) =>
       [...forgetting.values()].some(
         (each) => each.nodes.includes(node) && each.fromUs <= timeUs && timeUs <= each.toUs,
@@ -71,6 +72,7 @@ export function addPeerMessages(run: RunContext): void {
     onDiskStep: syncs && ((_, node, step) => step === 'sync' && syncs.set(node, (syncs.get(node) ?? 0) + 1)),
     onFaultBegun(id, fault, fromUs) {
       if (fault.kind === 'byzantine') reader.stop(fromUs, 'a node became a traitor, which Raft does not tolerate');
+      hasSpoiltBytes ||= hasTrait(fault.kind, 'spoils-bytes');
       if (hasTrait(fault.kind, 'fails-io')) for (const node of nodesOf(fault)) badDisks.add(node);
       if (makesForget(fault)) forgetting.set(id, { nodes: nodesOf(fault), fromUs, toUs: Number.POSITIVE_INFINITY });
     },

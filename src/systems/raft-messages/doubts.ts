@@ -1,4 +1,4 @@
-import { count, enumerated } from 'assay/plugin';
+import { count, enumerated, type Micros } from 'assay/plugin';
 import { MESSAGE_PROPERTIES, type MessageProperty, type PeerMessages } from '../../core/contracts/peer-messages.js';
 import type { Allowance } from '../../core/contracts/trace-specification.js';
 import { namesInType } from './fields.js';
@@ -19,13 +19,15 @@ export interface Doubt {
   readonly isAdvised?: boolean;
   /** The rules whose findings may be mere misreadings, and so are dropped. */
   readonly voids?: readonly string[] | 'all';
+  /** The time from which it does so. Default: always. */
+  readonly voidsFromUs?: Micros;
   /** The properties that a safe variant of Raft may break in this way. Their findings are warnings. */
   readonly excuses?: readonly string[];
 }
 
 export type DoubtSettings = Pick<PeerMessages, 'cannotShow'>;
 
-const OF_LOGS = ['StateMachineSafety', 'LeaderCompleteness', 'LogMatching', 'LeaderAppendOnly'] as const;
+export const OF_LOGS = ['StateMachineSafety', 'LeaderCompleteness', 'LogMatching', 'LeaderAppendOnly'] as const;
 const OF_COMMITS = ['CommitQuorum', 'CommitByHalf', 'AdvanceCommitIndex'];
 
 const ANSWERS = [
@@ -45,8 +47,10 @@ const NEEDED_BY: Readonly<Record<string, readonly MessageProperty[]>> = {
   success: ['CommitQuorum', 'LogMatching'],
 };
 
-export function isVoid(rule: string, doubts: readonly Doubt[]): boolean {
-  return doubts.some(({ voids }) => voids === 'all' || voids?.includes(rule));
+export function isVoid(rule: string, doubts: readonly Doubt[], timeUs = Number.POSITIVE_INFINITY): boolean {
+  return doubts.some(
+    ({ voids, voidsFromUs = 0 }) => voidsFromUs <= timeUs && (voids === 'all' || voids?.includes(rule)),
+  );
 }
 
 /** The doubts that remain under one reading, the most telling first. */

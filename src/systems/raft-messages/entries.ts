@@ -1,6 +1,6 @@
 import { canonicalJson, digestOf, hash53 } from 'assay/plugin';
 import { isDeeperThan } from '../maelstrom/lines.js';
-import { type FieldFinder, type Fields, fieldsOf, wholeNumberIn } from './fields.js';
+import { type FieldFinder, type Fields, fieldsOf, inspected, UnreadableMessage, wholeNumberIn } from './fields.js';
 
 export interface Entry {
   readonly term?: number | undefined;
@@ -54,7 +54,7 @@ export class SentEntries {
     const isNamed = names.mapping.entry?.command !== undefined;
     const command = isNamed ? names.get(fields, 'entry', 'command') : requestIn(fields, REQUEST_DEPTH);
     return {
-      ...termOf(term),
+      ...termOf(wholeNumberIn(term)),
       ...(command !== undefined &&
         !isDeeperThan(COMMAND_DEPTH, command) && {
           digest: hash53((isNamed ? canonicalJson : JSON.stringify)(command)),
@@ -71,7 +71,12 @@ export class SentEntries {
   }
 }
 
-const termOf = (term: unknown): Entry => (Number.isSafeInteger(term) ? { term: Math.max(0, term as number) } : {});
+/** @throws UnreadableMessage */
+function termOf(term: unknown): Entry {
+  if (term === undefined) return {};
+  if (Number.isSafeInteger(term)) return { term: Math.max(0, term as number) };
+  throw new UnreadableMessage(`the term of an entry is not a whole number, but ${inspected(term)}`);
+}
 
 /** The normalized names of the fields in which servers keep an entry's command. */
 const COMMAND = /^(command|cmd|data|op|operation|payload|key|value)$/;

@@ -191,3 +191,11 @@ export class FieldFinder {
 export function wholeNumberIn(value: unknown): unknown {
   return typeof value === 'bigint' || (typeof value === 'string' && /^-?\d+$/.test(value)) ? Number(value) : value;
 }
+
+/** Thrown if a message field has a value that is impossible in Raft. */
+export class UnreadableMessage extends Error {}
+
+/** A value as an error shows it. */
+export function inspected(value: unknown): string {
+  return String(JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? `${each}n` : each))).slice(0, 60);
+}

@@ -53,7 +53,7 @@ export function findingsOf(reading: Reading, doubts: readonly Doubt[], settings:
     findings.total += unsyncedAnswers.length + marked.length;
     for (const found of [...anomalies, ...unsyncedAnswers]) {
       const { kind } = found;
-      if (isVoid(kind, doubts)) continue;
+      if (isVoid(kind, doubts, found.toUs)) continue;
       const anomaly = name === undefined ? found : { ...found, title: `in group ${name}, ${found.title}` };
       const formerKind = FORMER_KINDS[ofServers ? 'servers' : 'nodes'][kind] ?? kind;
       const isStored = formerKind === storedRule && !unsyncedAnswers.includes(found);

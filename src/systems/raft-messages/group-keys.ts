@@ -8,6 +8,8 @@ import { isIdOfNode } from './unmapped-fields.js';
 const [MOST_PARTS, MOST_RECENT] = [500, 1000];
 /** Two groups may begin with a few equal entries, such as those that add their members. */
 const LEAST_SHARED = 8;
+/** So many values with one sender each are no groups that were split off, but the ids of their senders. */
+const LEAST_PERSONAL = 3;
 
 /** A value as a name. Zero may be omitted, so both are the empty text. */
 export function textOf(value: unknown): string {
@@ -19,6 +21,7 @@ export function textOf(value: unknown): string {
 export class GroupKey {
   private readonly path: FieldPath;
   private isInAnswers = false;
+  private differsInAnswer = false;
 
   constructor(
     readonly field: string,
@@ -27,13 +30,21 @@ export class GroupKey {
     this.path = new FieldPath(field);
   }
 
+  /** Whether answers repeat the value of their requests, which they do not with the id of a sender. */
+  get isEchoed(): boolean {
+    return this.isInAnswers && !this.differsInAnswer;
+  }
+
   of({ port, request }: Written, fields: Fields | undefined): string {
     if (this.field === 'port') return textOf(port);
     const isOfType = this.path.names[0] === 'type';
     const own = fields && !(request && isOfType) ? textOf(this.path.read(fields)) : '';
     if (request?.envelope === undefined) return own;
     this.isInAnswers ||= own !== '';
-    return this.isInAnswers ? own : textOf(this.path.read(this.names.unwrap(request.envelope.body)));
+    if (this.differsInAnswer) return own;
+    const asked = textOf(this.path.read(this.names.unwrap(request.envelope.body)));
+    this.differsInAnswer = this.isInAnswers && own !== asked;
+    return this.isInAnswers ? own : asked;
   }
 }
 
@@ -94,10 +105,12 @@ export class GroupCandidate {
   private readonly leaders = new Map<number, NodeId>();
   private readonly parts = new Map<string, Part>();
   isInEntries = false;
-  /** Whether a group has begun with entries of another. It may be split off, if the other goes on beside it. */
+  /** Whether a group has begun with entries of another. It may be split off. */
   private hasForeignLog = false;
   /** For `from` and `to`: the values in each node's requests, the latest last. */
   private readonly ofNode = { from: new Map<NodeId, string[]>(), to: new Map<NodeId, string[]>() };
+  /** Whether a request for a vote has had a value, as it must if the field names its group. */
+  private isInVotes = false;
   /** Whether a sender has returned to an earlier value. */
   private takesTurns = false;
   /** Whether a group's first leader has campaigned only in another group. It may have been appointed. */
@@ -120,7 +133,7 @@ export class GroupCandidate {
     if (this.isRefuted || !this.isInEntries || parts.size < 2) return false;
     // One log under two values: a replaced node has another port, for example.
     if (!this.isLikely && this.shared.size >= LEAST_SHARED) return false;
-    if (this.hasForeignLog && !this.takesTurns) return false;
+    if (this.hasForeignLog && !this.takesTurns && !this.mayHaveSilentParent) return false;
     const withEntries = [...parts.values()].filter(({ start = 0, end = 0 }) => end > start);
     if (this.hasAppointed && (withEntries.length < 2 || !withEntries.some(({ campaigns }) => campaigns.size > 0)))
       return false;
@@ -131,6 +144,16 @@ export class GroupCandidate {
     const namesSender = !/^(id|name|port)$/.test(name) && isIdOfNode(name);
     const isSender = [...ofNode.from].every(([node, [value]]) => new RegExp(`(^|/)${node}\\b`).test(value as string));
     return !namesSender && !isSender && [...parts.values()].filter(({ led }) => led.size > 0).length > 1;
+  }
+
+  /**
+   * Whether a group may have been split off from one that has sent nothing since. A value that stands for a node or a
+   * process looks alike, until several such values have each had a single sender.
+   */
+  private get mayHaveSilentParent(): boolean {
+    const used = [...this.ofNode.from.values()].flat();
+    const isPersonal = used.length >= LEAST_PERSONAL && new Set(used).size === used.length;
+    return this.isInVotes && (!isPersonal || this.key.isEchoed);
   }
 
   observe(written: Written, fields: Fields | undefined, message: PartialMessage): void {
@@ -158,6 +181,7 @@ export class GroupCandidate {
     this.isLikely ||= isNewLeader && getOrAdd(this.leaders, term, () => link.from) !== link.from;
     if (message.type === 'AppendEntries' && !this.isLikely) this.compare(value, message);
     this.isInEntries ||= message.type === 'AppendEntries' && value !== '';
+    this.isInVotes ||= message.type === 'RequestVote' && value !== '';
     notePart(part, link, message, all.start);
     for (const end of ['from', 'to'] as const) {
       const values = getOrAdd(this.ofNode[end], link[end], (): string[] => []);

@@ -1,13 +1,14 @@
-import type { PartialMessage } from 'assay/plugin';
+import { enumerated, type PartialMessage } from 'assay/plugin';
 import { MESSAGE_PROPERTIES } from '../../core/contracts/peer-messages.js';
 import { isObject } from '../maelstrom/lines.js';
-import type { Doubt } from './doubts.js';
+import { type Doubt, OF_LOGS } from './doubts.js';
 import { FieldPath, type Fields, namesInType, normalizeName } from './fields.js';
 import { GroupCandidate, GroupKey, newPart, notePart, textOf } from './group-keys.js';
 import type { NameMapping } from './mapping.js';
 import { PreVoteCandidate } from './pre-vote-flags.js';
 import type { Reading } from './reading.js';
 import type { Written } from './traffic.js';
+import { LEAST_VOTERS } from './voters.js';
 
 const MOST = { fields: 1000, depth: 5, guesses: 3 };
 
@@ -102,7 +103,28 @@ export class Guesses {
     // Each guess costs a reading.
     const likeliest = (all: Guess[]) =>
       all.sort((one, other) => Number(other.isLikely) - Number(one.isLikely)).slice(0, MOST.guesses);
-    return [...likeliest(groups), ...likeliest(flags), ...commits];
+    return [...likeliest(groups), ...likeliest(flags), ...commits, ...this.lateWitnesses(), ...this.learners()];
+  }
+
+  private lateWitnesses(): Guess[] {
+    const all = [...this.plain.groups.values()].map(({ translator }) => translator.witnesses);
+    const late = [...new Set(all.flatMap((each) => each.late))].sort();
+    if (late.length === 0) return [];
+    const line = { witnesses: [...new Set([...late, ...all.flatMap(({ suspected }) => [...suspected])])].sort() };
+    const cause = `${enumerated(late)} stopped getting commands, as a node does that becomes a witness`;
+    return [{ properties: OF_LOGS, cause, line, reading: line, isLikely: false }];
+  }
+
+  private learners(): Guess[] {
+    const { nodes, mapping, ofServers } = this.plain.settings;
+    const learners = this.plain.groups.get(undefined)?.voters.undeclaredLearners ?? [];
+    const voters = Math.max(LEAST_VOTERS, nodes.length - learners.length);
+    // A quorum that is a number holds for the declared cluster only.
+    const isFixed = Object.values(Object(mapping.quorums)).some((size) => typeof size === 'number');
+    // `init` makes each Maelstrom node a member.
+    if (voters >= nodes.length || isFixed || !ofServers) return [];
+    const cause = `${enumerated(learners)} never voted or campaigned, and may have no vote`;
+    return [{ properties: ['CommitQuorum'], cause, line: { voters }, reading: { voters }, isLikely: false }];
   }
 
   private discover({ envelope, port }: Written, kind: 'RequestVote' | 'AppendEntries'): void {

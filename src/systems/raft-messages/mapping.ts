@@ -37,8 +37,9 @@ const mappingSchema = z.strictObject({
   commitIsLength: z.boolean().optional(),
   heartbeat: names,
   ignore: names,
-  // An adapter gives these three beside its `mapping`.
+  // An adapter gives these four beside its `mapping`.
   groups: z.union([names, z.tuple([]).transform((): string[] => [])]).optional(),
+  voters: z.int('give the number of nodes that vote').min(1).optional(),
   witnesses: z.array(z.string()).optional(),
   quorums: z
     .union([z.strictObject({ election: quorumSize, commit: quorumSize }), z.literal('majority')], {
@@ -153,8 +154,8 @@ export function checkedMapping(json: unknown, file: string): NameMapping {
 }
 
 /** The mapping of an adapter's `peerMessages`, with the fields that stand beside it. */
-export function mappingOf({ mapping, groups, witnesses, quorums }: PeerMessages, system: string): NameMapping {
-  const declared = Object.entries({ groups, witnesses, quorums }).filter(([, value]) => value !== undefined);
+export function mappingOf({ mapping, groups, voters, witnesses, quorums }: PeerMessages, system: string): NameMapping {
+  const declared = Object.entries({ groups, voters, witnesses, quorums }).filter(([, value]) => value !== undefined);
   return checkedMapping({ ...mapping, ...Object.fromEntries(declared) }, `in \`peerMessages\` of system ${system}`);
 }
 
@@ -170,8 +171,8 @@ export function withLines(mapping: NameMapping, lines: readonly NameMapping[]): 
 }
 
 /** The fields of `peerMessages` that give this mapping, as a user would write them. */
-export function adapterFieldsOf({ groups, witnesses, quorums, ...names }: NameMapping): Partial<PeerMessages> {
-  const fields = { ...(Object.keys(names).length > 0 && { mapping: names }), groups };
+export function adapterFieldsOf({ groups, voters, witnesses, quorums, ...names }: NameMapping): Partial<PeerMessages> {
+  const fields = { ...(Object.keys(names).length > 0 && { mapping: names }), groups, voters };
   const brief = JSON.stringify(fields, (_, value) => (Array.isArray(value) && value.length === 1 ? value[0] : value));
   return { ...JSON.parse(brief), ...(witnesses && { witnesses }), ...(quorums && { quorums }) };
 }

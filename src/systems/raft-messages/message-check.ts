@@ -6,7 +6,7 @@ import { withLines } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import { Reading } from './reading.js';
 import type { Traffic, Written } from './traffic.js';
-import { type VerdictSettings, verdictOnMessages } from './verdict.js';
+import { type Unread, type VerdictSettings, verdictOnMessages } from './verdict.js';
 import { quorumTable } from './voters.js';
 
 /** How much of a run's beginning is kept to be read again, in events and in bytes. */
@@ -31,7 +31,7 @@ export class MessageCheck {
   private failure: { readonly error: unknown } | undefined;
 
   constructor(private readonly settings: CheckSettings) {
-    quorumTable(settings.mapping.quorums, settings.nodes.length, settings.voters);
+    quorumTable(settings.mapping.quorums, settings.nodes.length, settings.mapping.voters);
     this.plain = new Reading(this.made++, settings);
     this.guesses = new Guesses(this.plain);
   }
@@ -48,8 +48,15 @@ export class MessageCheck {
     }
   }
 
-  /** Undefined if no message matched Raft's, and none was expected to. */
-  conclude(unread?: string): { readonly check: CheckResult | undefined; readonly doubts: readonly Doubt[] } {
+  /**
+   * The check is undefined if no message matched Raft's, and none was expected to.
+   *
+   * @param ofTraffic the doubts that hold under every reading
+   */
+  conclude(
+    unread?: Unread,
+    ofTraffic: readonly Doubt[] = [],
+  ): { readonly check: CheckResult | undefined; readonly doubts: readonly Doubt[] } {
     if (this.failure) throw new Error("the check of Raft's messages has failed", { cause: this.failure.error });
     const fitting = this.guesses.fitting();
     const chosen = this.choose(fitting);
@@ -68,7 +75,7 @@ export class MessageCheck {
       const isAdvised = isUsed || guess.isAdvised === true;
       return { ...guess, properties: isUsed ? guess.properties : [], isAdvised };
     });
-    const doubts = [...ofGuesses, ...doubtsOf(reading, this.settings)];
+    const doubts = [...ofTraffic, ...ofGuesses, ...doubtsOf(reading, this.settings)];
     const explained = reading === this.plain ? 0 : findingsOf(this.plain, [], this.settings).total;
     return { check: verdictOnMessages({ ...this.settings, reading, doubts, unread, explained }), doubts };
   }

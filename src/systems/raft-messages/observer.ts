@@ -75,8 +75,7 @@ class RaftObserver implements Observer {
   }
 
   conclude(): CheckResult | undefined {
-    const { stop } = this.check.plain;
-    return this.check.conclude(stop?.why).check;
+    return this.check.conclude(this.check.plain.stop).check;
   }
 }
 

@@ -2,13 +2,30 @@ import type { NodeId, PartialMessage } from 'assay/plugin';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
-import { type FieldFinder, type Fields, namesInType, normalizeName, wholeNumberIn } from './fields.js';
+import {
+  type FieldFinder,
+  type Fields,
+  inspected,
+  namesInType,
+  normalizeName,
+  UnreadableMessage,
+  wholeNumberIn,
+} from './fields.js';
 import type { IndexConverter } from './indexes.js';
 import { MESSAGE_KINDS } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import type { UnmappedFields } from './unmapped-fields.js';
 
 const MOST = { types: 50, terms: 1000, text: 64, members: 9 };
+const NUMBERS_OF_HEARTBEATS = [
+  ['AppendEntries', 'term'],
+  ['AppendEntries', 'leaderCommit'],
+  ['AppendEntriesResponse', 'matchIndex'],
+] as const;
+
+/** A leader's request to campaign at once (thesis §3.10), or the answer to it. */
+const TIMEOUT_NOW = /timeoutnow(req|request|rpc|args|msg|message)?$/;
+const TIMEOUT_NOW_ANSWER = /timeoutnow(res|resp|response|reply|result|rsp|ack|ok)$/;
 
 /** What is known of a type of message that is none of Raft's four kinds, but has a term. */
 export interface OtherType {
@@ -90,12 +107,22 @@ export class OtherMessages {
     const { names, indexes } = this;
     const { writer, dest, body } = envelope;
     const type = asked?.type ?? String(body.type ?? 'no type');
-    const ignores = asked?.isIgnored || isAmong(names.mapping.ignore, body.type);
     const isDeclared = isAmong(names.mapping.heartbeat, type);
+    const isNamedLike = (name: RegExp): boolean => namesInType(type).some((each) => name.test(normalizeName(each)));
+    const ignores =
+      asked?.isIgnored ||
+      isAmong(names.mapping.ignore, body.type) ||
+      this.isFailure(body.type, fields) ||
+      (!isDeclared && isNamedLike(TIMEOUT_NOW_ANSWER));
+    if (isDeclared && !ignores) this.requireNumbers(fields);
     const isSnapshot = names.ofServers && /snap/i.test(type);
     const given = MESSAGE_KINDS.map((kind) => this.number(fields, kind, 'term')).find((each) => each !== undefined);
     // A server may send a snapshot as plain bytes.
     const term = given ?? (isSnapshot && !asked ? this.ledTerms.get(writer) : undefined);
+    if (!ignores && !isDeclared && isNamedLike(TIMEOUT_NOW)) {
+      this.asks(envelope, { type, isHeartbeat: false, isIgnored: true });
+      return term === undefined || term < 0 || body.in_reply_to ? undefined : { type: 'TimeoutNow', term };
+    }
     if (ignores || term === undefined || term < 0) {
       if (ignores) this.asks(envelope, { type, isHeartbeat: false, isIgnored: true });
       else if (!isDeclared) this.unexplained = type;
@@ -147,6 +174,20 @@ export class OtherMessages {
   asks({ writer, dest, body }: TrackedMessage, request: OtherRequest | 'raft'): void {
     this.hasAsked = true;
     if (isId(body.msg_id)) this.open.delivered(`${writer} ${dest} ${body.msg_id}`, request);
+  }
+
+  /** Whether the message only says that a call has failed. It then neither carries nor acknowledges entries. */
+  private isFailure(type: unknown, fields: Fields): boolean {
+    return type === 'error' && !this.names.get(fields, 'AppendEntriesResponse', 'success');
+  }
+
+  /** @throws UnreadableMessage */
+  private requireNumbers(fields: Fields): void {
+    for (const [kind, field] of NUMBERS_OF_HEARTBEATS) {
+      const value = this.names.get(fields, kind, field as never);
+      if (value !== undefined && this.number(fields, kind, field) === undefined)
+        throw new UnreadableMessage(`its ${field} is not a whole number, but ${inspected(value)}`);
+    }
   }
 
   private termOf(term: number) {

@@ -14,13 +14,17 @@ import type { PeerDecoder, PeerTraffic } from '../../core/contracts/peer-message
 import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import type { Doubt } from './doubts.js';
+import { inspected } from './fields.js';
+import { ForeignConnections, OPENING_BYTES } from './foreign-connections.js';
 import { type CheckSettings, MessageCheck } from './message-check.js';
 import { SteeredMessages } from './steered-messages.js';
 import type { Written } from './traffic.js';
+import type { Unread } from './verdict.js';
 
 /** The most unanswered requests that are remembered for one end of a connection. */
 const MOST_REQUESTS = 4096;
 const NUMBERS = ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit', 'matchIndex', 'lastLogIndex', 'lastLogTerm'];
+const FLAGS = ['granted', 'success', 'preVote'];
 
 export interface ReaderSettings extends Omit<CheckSettings, 'ofServers'>, Pick<Wires, 'raftWire'> {
   readonly decoder: PeerDecoder;
@@ -28,6 +32,8 @@ export interface ReaderSettings extends Omit<CheckSettings, 'ofServers'>, Pick<W
   readonly ports: readonly number[];
   /** Whether a node that starts at this time may have lost what it had stored. */
   mayHaveForgotten(node: NodeId, timeUs: Micros): boolean;
+  /** Whether a fault may have spoilt what a node reads from its disk, and so what it sends. Default: no. */
+  readonly mayHaveSpoiltBytes?: (() => boolean) | undefined;
   readonly votersAt?: VotersAt | undefined;
   /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
   readonly syncsOf?: ((node: NodeId) => number) | undefined;
@@ -48,17 +54,25 @@ class Outgoing {
   constructor(readonly link: Link) {}
 }
 
-type OpenConnection = Record<ConnectionEnd, Outgoing> & { read?: ConnectionReader };
+interface OpenConnection extends Record<ConnectionEnd, Outgoing> {
+  read?: ConnectionReader;
+  /** Its first bytes, as Latin-1. */
+  opening: string;
+  hasRaft?: true;
+  /** Set once it is known to carry other traffic than Raft's: why it could not be read. */
+  foreign?: string;
+}
 
 /** Decodes the traffic between unchanged servers, and checks the messages of each Raft group against the specification. */
 export class PeerReader {
   private readonly connections = new WeakMap<PeerConnection, OpenConnection>();
   private readonly check: MessageCheck;
   private readonly steered = new SteeredMessages();
+  private readonly foreign = new ForeignConnections();
   private messages = 0;
   private bytes = 0;
-  /** Nothing is checked after it, because any missed message could explain what follows. It continues "Not checked: ". */
-  private gap: string | undefined;
+  /** Nothing is checked after it, because any missed message could explain what follows. */
+  private gap: Unread | undefined;
 
   /** @throws AssayError if the declared quorums do not fit the cluster */
   constructor(private readonly settings: ReaderSettings) {
@@ -80,9 +94,12 @@ export class PeerReader {
     }
   }
 
-  /** @param reason continues "Not checked: " */
-  stop(timeUs: Micros, reason: string): void {
-    this.gap ??= `at ${showTime(timeUs)}, ${reason}`;
+  /**
+   * @param reason continues "Not checked: "
+   * @param isByAssay see {@link Unread}
+   */
+  stop(timeUs: Micros, reason: string, isByAssay = true): void {
+    this.gap ??= { why: `at ${showTime(timeUs)}, ${reason}`, isByAssay };
   }
 
   /** @throws Error if the checker itself has failed */
@@ -92,19 +109,23 @@ export class PeerReader {
 
   /** The result, with all that leaves a property in doubt or could do so in another run. */
   examine(): { readonly check: CheckResult; readonly doubts: readonly Doubt[] } {
-    const { check, doubts } = this.check.conclude(this.whyUnread());
+    const { check, doubts } = this.check.conclude(this.whyUnread(), this.foreign.doubts);
     const { facts, ...result } = check as CheckResult;
-    return { check: { ...result, facts: { ...facts, 'bytes between servers': this.bytes } }, doubts };
+    const { count: skipped, first } = this.foreign;
+    const foreign = skipped > 0 && { 'foreign connections': skipped, 'first foreign connection': first as string };
+    return { check: { ...result, facts: { ...facts, 'bytes between servers': this.bytes, ...foreign } }, doubts };
   }
 
-  private whyUnread(): string | undefined {
+  private whyUnread(): Unread | undefined {
     const { nodes, ports } = this.settings;
     if (this.gap !== undefined) return this.gap;
-    if (nodes.length === 1) return 'a single node sends no messages';
+    if (nodes.length === 1) return { why: 'a single node sends no messages', isByAssay: true };
+    const { whyUnread } = this.foreign;
+    if (whyUnread !== undefined) return { why: whyUnread };
     const where =
       ports.length === 0 ? '' : ` on ${ports.length > 1 ? 'ports' : 'port'} ${enumerated(ports.map(String))}`;
-    if (this.bytes === 0) return `Assay saw no traffic between the nodes${where}`;
-    return this.messages === 0 ? `the decoder found no message in ${count(this.bytes, 'byte')}` : undefined;
+    if (this.bytes === 0) return { why: `Assay saw no traffic between the nodes${where}` };
+    return this.messages === 0 ? { why: `the decoder found no message in ${count(this.bytes, 'byte')}` } : undefined;
   }
 
   private written(timeUs: Micros, traffic: Extract<PeerTraffic, { readonly kind: 'written' }>): void {
@@ -118,18 +139,28 @@ export class PeerReader {
       return void check.observe({ kind: 'unread', link, port });
     own.bytes += bytes.length;
     this.bytes += bytes.length;
-    const cannotRead = (why: string): void =>
-      this.stop(timeUs, `a connection from ${opener} to port ${port} of ${listener} could not be read: ${why}`);
+    if (open.foreign !== undefined) return void this.skip(timeUs, link, port, open.foreign);
+    open.opening += bytes.toString('latin1', 0, OPENING_BYTES - open.opening.length);
+    const opening = `${port} ${open.opening}`;
+    const described = (why: string): string =>
+      `a connection from ${opener} to port ${port} of ${listener} could not be read: ${why}`;
+    const end = (why: string, isByAssay = false): void =>
+      this.stop(timeUs, why, isByAssay || settings.mayHaveSpoiltBytes?.() === true);
     let messages: readonly DecodedMessage[];
     try {
       if (after === 0 && beginsTls(bytes)) throw new Error('it is encrypted with TLS');
       open.read ??= settings.decoder(connection);
       messages = open.read(bytes, writer);
-      messages.forEach(requireWellFormed);
     } catch (error) {
-      return void cannotRead(messageOf(error).slice(0, 200).replace(/\.$/, ''));
+      const why = described(messageOf(error).slice(0, 200).replace(/\.$/, ''));
+      if (open.hasRaft || !this.foreign.accepts(opening, why)) return void end(why);
+      open.foreign = why;
+      return void this.skip(timeUs, link, port, why);
     }
+    if (!Array.isArray(messages as unknown)) return void end(described('the decoder returned no list of messages'));
     for (const decoded of messages) {
+      const mistake = mistakeIn(decoded);
+      if (mistake !== undefined) return void end(described(mistake));
       const numbers = this.numbersOf(decoded, own, other);
       const isExact = 'raft' in decoded;
       const written: Written = {
@@ -148,14 +179,24 @@ export class PeerReader {
         members: settings.votersAt?.(timeUs, link.from),
       };
       check.observe(written, (own.bytes - own.readBytes) / messages.length);
-      if (check.plain.stop) return void cannotRead(check.plain.stop.why);
+      if (check.plain.stop) return void end(described(check.plain.stop.why), check.plain.stop.isByAssay);
       if (!written.request) own.last = written;
       own.inFlight.push({ after, written });
       const [sent] = written.readings;
+      if (sent && sent.message.type !== 'Other') {
+        open.hasRaft = true;
+        const skipped = this.foreign.noteMessage(opening, link, sent.message);
+        if (skipped !== undefined) return void end(skipped);
+      }
       if (sent) settings.onMessage?.(timeUs, link, sent.message);
       if (settings.raftWire) this.steered.note(written, check.plain.names, settings.raftWire);
     }
     if (messages.length > 0) own.readBytes = own.bytes;
+  }
+
+  private skip(timeUs: Micros, link: Link, port: number, why: string): void {
+    this.foreign.noteWrite(timeUs, link.from, why);
+    this.check.observe({ kind: 'unread', link, port });
   }
 
   private open(connection: PeerConnection): OpenConnection {
@@ -163,6 +204,7 @@ export class PeerReader {
     const open = {
       opener: new Outgoing({ from: opener, to: listener }),
       listener: new Outgoing({ from: listener, to: opener }),
+      opening: '',
     };
     this.connections.set(connection, open);
     return open;
@@ -199,18 +241,23 @@ function numbered(message: PartialMessage, { own, request }: MessageNumbers): Pa
 }
 
 /** Catches a mistake of a decoder, or damaged bytes, before they become a false alarm. */
-function requireWellFormed(decoded: DecodedMessage): void {
-  if ('body' in decoded) return;
-  if (!('raft' in decoded)) throw new Error('the decoder returned neither `body` nor `raft`');
-  const fields: Readonly<Record<string, unknown>> = decoded.raft;
+function mistakeIn(decoded: unknown): string | undefined {
+  if (isObject(decoded) && 'body' in decoded && !('raft' in decoded)) return undefined;
+  const fields = isObject(decoded) ? decoded.raft : undefined;
+  if (!isObject(fields)) return 'the decoder returned neither `body` nor `raft`';
   const { entries = [] } = fields;
   if (!Array.isArray(entries) || !entries.every(isObject))
-    throw new Error('the decoder returned entries that are no list of objects');
+    return 'the decoder returned entries that are no list of objects';
+  const odd = entries.find((entry) => ![entry.term, entry.digest].every((each) => Number.isSafeInteger(each ?? 0)));
+  if (odd) return `the decoder returned the entry ${inspected(odd)}, whose term and digest must be whole numbers`;
+  const flag = FLAGS.find((name) => typeof (fields[name] ?? false) !== 'boolean');
+  if (flag) return `the decoder returned ${inspected(fields[flag])} as \`${flag}\`, which must be true or false`;
   for (const name of NUMBERS) {
     const value = fields[name];
     if ((value === undefined && name !== 'term') || (Number.isSafeInteger(value) && (value as number) >= 0)) continue;
-    throw new Error(`the decoder returned ${String(value)} as the ${name} of ${String(fields.type)}`);
+    return `the decoder returned ${inspected(value)} as the ${name} of ${String(fields.type)}`;
   }
+  return undefined;
 }
 
 /** A record of TLS's handshake whose first message is a client's or a server's hello (RFC 8446, §5.1). */

@@ -13,8 +13,6 @@ export interface GroupSettings extends TraceSettings {
   readonly mapping: NameMapping;
   /** Whether the nodes are servers. These may begin with a log, or with one founder. Maelstrom nodes begin alike. */
   readonly ofServers: boolean;
-  /** How many of the nodes vote. Default: all. */
-  readonly voters?: number | undefined;
   /** When the load began, or infinity before that. Default: with the run. */
   readonly loadUs?: (() => Micros) | undefined;
 }
@@ -48,11 +46,11 @@ export class RaftGroup {
   ) {
     const { nodes, mapping, ofServers, loadUs } = settings;
     this.trace = new MessageTrace(
-      { ...settings, quorums: quorumTable(mapping.quorums, nodes.length, settings.voters) },
+      { ...settings, quorums: quorumTable(mapping.quorums, nodes.length, mapping.voters) },
       file,
     );
     this.translator = new Translator(nodes, mapping, ofServers);
-    this.voters = new Voters(nodes, settings.voters);
+    this.voters = new Voters(nodes, mapping.voters);
     if (name !== undefined) this.voters.mayBeFewer = 'one of several';
     this.snapshots = new UnseenSnapshots(shared.unexplained);
     this.unsynced = new UnsyncedAnswers(loadUs);
@@ -99,6 +97,7 @@ export class RaftGroup {
 
   delivered(timeUs: Micros, { link, envelope }: Written, message: PartialMessage, syncs: number | undefined): void {
     if (envelope) this.translator.delivered(envelope, message);
+    if (message.type === 'RequestVote' && !message.preVote) this.voters.reached.add(link.to);
     if (syncs !== undefined) this.unsynced.delivered(link, message, syncs);
     this.step(timeUs, link.to, { name: 'Receive', from: link.from, message });
   }
@@ -131,7 +130,9 @@ export class RaftGroup {
   private send(written: Written, message: PartialMessage): PartialMessage {
     const { timeUs, link } = written;
     if (message.type === 'AppendEntries') return this.sendEntries(written, message);
-    this.hasVote ||= message.type === 'RequestVoteResponse' && message.granted !== false && !message.preVote;
+    const grants = message.type === 'RequestVoteResponse' && message.granted !== false;
+    this.hasVote ||= grants && !message.preVote;
+    if (grants || message.type === 'RequestVote') this.voters.active.add(link.from);
     if (message.type === 'RequestVote') this.voters.electors.add(link.from).add(link.to);
     if (message.type === 'RequestVote' && !message.preVote && message.term !== this.campaigns.get(link.from)?.term)
       this.campaigns.set(link.from, { term: message.term, fromUs: timeUs });
@@ -143,6 +144,7 @@ export class RaftGroup {
     const { term, prevLogIndex = 0, entries = [], entryCount = entries.length, leaderCommit: commit = 0 } = message;
     const { voters, trace } = this;
     const node = link.from;
+    this.translator.witnesses.noteLeader(node);
     const isNewLeader = term > this.ledTerm;
     const campaign = this.campaigns.get(node);
     if (isNewLeader && campaign?.term === term) this.campaignsUs.set(timeUs, campaign.fromUs);

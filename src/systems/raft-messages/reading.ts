@@ -1,14 +1,17 @@
 import type { Micros, NodeId, Wires } from 'assay/plugin';
 import { MessageCoverage } from '../../conformance/raft/reach/message-coverage.js';
-import { FieldFinder, type Fields } from './fields.js';
+import { FieldFinder, type Fields, UnreadableMessage } from './fields.js';
 import { GroupKey } from './group-keys.js';
 import { type GroupSettings, RaftGroup } from './raft-group.js';
 import type { Traffic, Written } from './traffic.js';
-import { UnreadableMessage } from './translator.js';
 import { UnexplainedTraffic } from './unseen-snapshots.js';
+import type { Unread } from './verdict.js';
 
 /** The most Raft groups that are checked. */
 export const MOST_GROUPS = 500;
+
+/** Thrown if a message is beyond what the check can remember. */
+class LimitReached extends UnreadableMessage {}
 
 /** The check of all traffic under one mapping. */
 export class Reading {
@@ -16,7 +19,7 @@ export class Reading {
   readonly coverage = new MessageCoverage();
   readonly names: FieldFinder;
   /** Set once it cannot go on: what it could not read. */
-  stop: { readonly written: Written; readonly why: string } | undefined;
+  stop: Unread | undefined;
   private readonly keys: readonly GroupKey[];
   private readonly shared = { starts: new Map<NodeId, Micros>(), unexplained: new UnexplainedTraffic() };
 
@@ -51,13 +54,14 @@ export class Reading {
     let group: RaftGroup | undefined;
     try {
       group = this.groupOf(name);
-      if (group.trace.isFull && this.settings.ofServers) throw new UnreadableMessage('the run has too many terms');
+      if (group.trace.isFull && this.settings.ofServers) throw new LimitReached('the run has too many terms');
       const message = group.sent(written, fields);
       if (message) written.readings[this.number] = { group: name, message };
     } catch (error) {
       if (!(error instanceof UnreadableMessage)) throw error;
       // A server's stream may have lost its place, and a missed message could explain what follows.
-      if (this.settings.ofServers || !group || !envelope) this.stop = { written, why: error.message };
+      if (this.settings.ofServers || !group || !envelope)
+        this.stop = { why: error.message, isByAssay: error instanceof LimitReached };
       else group.tally.cannotRead(envelope, error.message);
     }
   }
@@ -65,8 +69,7 @@ export class Reading {
   private groupOf(name: string | undefined): RaftGroup {
     const known = this.groups.get(name);
     if (known !== undefined) return known;
-    if (this.groups.size >= MOST_GROUPS)
-      throw new UnreadableMessage(`the nodes have more than ${MOST_GROUPS} Raft groups`);
+    if (this.groups.size >= MOST_GROUPS) throw new LimitReached(`the nodes have more than ${MOST_GROUPS} Raft groups`);
     const parts = [this.number > 0 && `reading-${this.number + 1}`, name?.replace(/[^\w-]/g, '_').slice(0, 100)];
     const file = ['raft-messages', ...parts.filter((part) => typeof part === 'string'), 'ndjson'].join('.');
     const onEvent = this.settings.ofServers ? this.coverage.observe.bind(this.coverage) : undefined;

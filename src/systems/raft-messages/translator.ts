@@ -1,7 +1,15 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import { SentEntries } from './entries.js';
-import { FieldFinder, type Fields, fieldsOf, normalizeName, wholeNumberIn } from './fields.js';
+import {
+  FieldFinder,
+  type Fields,
+  fieldsOf,
+  inspected,
+  normalizeName,
+  UnreadableMessage,
+  wholeNumberIn,
+} from './fields.js';
 import { IndexConverter } from './indexes.js';
 import type { FieldOf, MessageKind, NameMapping } from './mapping.js';
 import { isId, OpenRequests, type Request } from './open-requests.js';
@@ -12,8 +20,10 @@ import { Witnesses } from './witnesses.js';
 
 const ANSWER_TO = { RequestVote: 'RequestVoteResponse', AppendEntries: 'AppendEntriesResponse' } as const;
 
-/** Thrown if a message field has a value that is impossible in Raft. */
-export class UnreadableMessage extends Error {}
+/** Whether a flag is set. A query string or a header has it as a text. */
+function isSet(flag: unknown): boolean {
+  return Boolean(flag) && !(typeof flag === 'string' && /^(false|no|0)$/i.test(flag));
+}
 
 /**
  * Translates the messages between the nodes of one run into trace messages. It claims only what a message says for
@@ -158,7 +168,7 @@ export class Translator {
   private requestVote({ id, writer }: TrackedMessage, fields: Fields): PartialMessage {
     const { seen, indexes } = this;
     const term = this.term(fields, 'RequestVote');
-    const preVote = Boolean(this.names.get(fields, 'RequestVote', 'preVote'));
+    const preVote = isSet(this.names.get(fields, 'RequestVote', 'preVote'));
     const given = this.number(fields, 'RequestVote', 'lastLogIndex');
     const lastTerm = this.number(fields, 'RequestVote', 'lastLogTerm');
     this.preVotes.marked ||= preVote;
@@ -232,7 +242,7 @@ export class Translator {
     const granted = this.outcome(fields, 'granted');
     const { term, request } = this.answered(envelope, fields, 'RequestVote', granted);
     const marked = this.names.get(fields, type, 'preVote');
-    const preVote = request?.type === 'RequestVote' ? request.preVote : Boolean(marked);
+    const preVote = request?.type === 'RequestVote' ? request.preVote : isSet(marked);
     const { preVotes } = this;
     preVotes.markedAnswers ||= marked !== undefined;
     const mayBePreVote =
@@ -324,7 +334,14 @@ export class Translator {
       if (value && !isInEnvelope[field]) return undefined;
     }
     if (value === undefined) return this.seen[field] ? false : undefined;
-    if (typeof value !== 'boolean' && value !== 0 && value !== 1) return undefined;
+    if (value === 'true' || value === 'false') value = value === 'true';
+    if (typeof value !== 'boolean' && value !== 0 && value !== 1) {
+      const [name] = Object(names.mapping[type])[field] ?? [];
+      if (name === undefined) return undefined;
+      throw new UnreadableMessage(
+        `its \`${name}\` is ${inspected(value)}, not true or false; name the value that agrees, as in '${name}=ok'`,
+      );
+    }
     this.seen[field] ||= Boolean(value);
     return Boolean(value);
   }
@@ -345,7 +362,7 @@ export class Translator {
   private number<Name extends MessageKind>(fields: Fields, kind: Name, field: FieldOf<Name>): number | undefined {
     const value = this.numeric(fields, kind, field);
     if (value === undefined || Number.isSafeInteger(value)) return value as number | undefined;
-    throw new UnreadableMessage(`its ${field as string} is not a whole number`);
+    throw new UnreadableMessage(`its ${field as string} is not a whole number, but ${inspected(value)}`);
   }
 
   private numeric<Name extends MessageKind>(fields: Fields, kind: Name, field: FieldOf<Name>): unknown {

@@ -13,11 +13,18 @@ export interface VerdictSettings extends FindingSettings, DoubtSettings {
   readonly isOptional?: boolean;
 }
 
+/** Why not all traffic was read. */
+export interface Unread {
+  /** Continues "Not checked: ". */
+  readonly why: string;
+  /** Whether a fault, the run's options or one of Assay's limits has caused it. Otherwise the check is unknown. */
+  readonly isByAssay?: boolean;
+}
+
 interface Evidence extends VerdictSettings {
   readonly reading: Reading;
   readonly doubts: readonly Doubt[];
-  /** Why not all traffic was read. It continues "Not checked: ". */
-  readonly unread: string | undefined;
+  readonly unread: Unread | undefined;
   /** How many findings the plain reading had, if another one was chosen. */
   readonly explained: number;
 }
@@ -53,7 +60,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     .flatMap(({ trace }) => trace.conclude().marked ?? [])
     .filter(({ kind }) => !isVoid(kind, doubts));
   const marked = [...leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' })), ...excused];
-  const unread = evidence.unread ?? whyUnread(all, groups, evidence);
+  const unread = evidence.unread?.why ?? whyUnread(all, groups, evidence);
   const properties = (Object.keys(EVIDENCE) as MessageProperty[]).map((name) => judged(name, groups, evidence, unread));
   const facts = {
     judged: sum('judged'),
@@ -86,13 +93,20 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     ),
     ...excused.map(({ kind, title }) => `Possible violation of ${kind}: ${title}.`),
   ];
+  // Assay tries the messages of Maelstrom nodes unasked.
+  const isAsked = isStrict === true || reading.settings.ofServers;
   if (unread !== undefined) {
     const summary = say(`Not checked: ${unread}.`, ...warnings);
-    const reason = sum('others') + sum('unreadable') > 0 || unread.includes('mapping') ? 'undecided' : 'thin-evidence';
-    return isStrict
+    const reason =
+      evidence.unread || sum('others') + sum('unreadable') > 0 || unread.includes('mapping')
+        ? 'undecided'
+        : 'thin-evidence';
+    return isAsked && !evidence.unread?.isByAssay
       ? { ...base, verdict: 'unknown', reason, summary }
       : { ...base, verdict: 'valid', caveat: 'not-judged', summary };
   }
+  if (isAsked && sum('unreadable') > 0)
+    return { ...base, verdict: 'unknown', reason: 'undecided', summary: say('Not all was checked.', ...warnings) };
   const inGroups = groups.length > 1 ? ` in ${groups.length} Raft groups` : '';
   const summary = say(...warnings, `${count(sum('judged'), 'message')}${inGroups} break no safety property of Raft.`);
   const warns = warnings.length + sum('unreadable') + sum('late') > 0;
@@ -192,11 +206,7 @@ function countsOf(
 
 function remarksOf(groups: readonly RaftGroup[], violations: readonly Anomaly[], leads: readonly Anomaly[]): string[] {
   const hasFindings = violations.length + leads.length > 0;
-  const remarks = groups.flatMap(({ tally, voters, translator: { indexes, names }, trace: { file, nodes } }) => [
-    names.ofServers &&
-      violations.some(({ kind }) => kind === 'CommitQuorum') &&
-      voters.electors.size < nodes.length &&
-      'Some nodes were never asked for a vote. If they are learners, give `voters` in `peerMessages`.',
+  const remarks = groups.flatMap(({ tally, translator: { indexes, names }, trace: { file } }) => [
     !names.ofServers &&
       !file.header.network?.durable &&
       violations.some(({ fromUs = 0 }) => fromUs >= (tally.firstRestartUs ?? Number.POSITIVE_INFINITY)) &&

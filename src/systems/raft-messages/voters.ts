@@ -5,6 +5,8 @@ import type { NameMapping } from './mapping.js';
 
 /** A leader may use its former configuration for this long after it has announced the commit of the change. */
 const APPLY_US = 500_000;
+/** A group that nobody founds alone has at least so many voters. */
+export const LEAST_VOTERS = 3;
 const UNCHANGED: readonly VoterChange[] = [{ out: [], changing: [] }];
 
 /** What one leader may know of the changes of members. */
@@ -26,6 +28,9 @@ export class Voters {
   mayBeFewer: 'one of several' | 'founded' | undefined;
   /** The nodes that have led, campaigned, or been asked for a vote. */
   readonly electors = new Set<NodeId>();
+  /** The nodes that have led, campaigned or granted a vote, and those that a request for a vote has reached. */
+  readonly active = new Set<NodeId>();
+  readonly reached = new Set<NodeId>();
   /** The numbers of voters that the decoder has given. */
   private sizes: { readonly latest: number; readonly fewest: number } | undefined;
   private readonly leaders = new Map<NodeId, Leader>();
@@ -36,6 +41,19 @@ export class Voters {
     private readonly nodes: readonly NodeId[],
     private readonly declared: number | undefined,
   ) {}
+
+  /**
+   * The nodes that may be learners, if nothing else says who votes: they were never asked for a vote, or have never
+   * granted one although a request has reached them.
+   */
+  get undeclaredLearners(): NodeId[] {
+    const { nodes, electors, active, reached } = this;
+    if (this.declared !== undefined || this.sizes || active.size === 0) return [];
+    const refusing = nodes.filter((node) => !active.has(node) && reached.has(node));
+    // Under a founder, the nodes that were never asked are allowed for already.
+    if (this.mayBeFewer && refusing.length === 0) return [];
+    return nodes.filter((node) => refusing.includes(node) || !(active.has(node) || electors.has(node)));
+  }
 
   noteSize(size: number): void {
     if (size !== this.sizes?.latest) this.sizes = { latest: size, fewest: Math.min(size, this.sizes?.fewest ?? size) };
@@ -61,6 +79,7 @@ export class Voters {
   ): PossibleVoters[] | undefined {
     this.highestIndex = Math.max(this.highestIndex, end);
     this.electors.add(node);
+    this.active.add(node);
     if (!members && !this.sizes && !this.mayBeFewer && this.declared === undefined) return undefined;
     const { changes = UNCHANGED, calmFromUs = 0 } = members ?? {};
     const at = changes.length - 1;
@@ -90,16 +109,19 @@ export class Voters {
     const { nodes, declared = nodes.length, sizes } = this;
     const unsure = nodes.filter((node) => !electors.includes(node));
     if (sizes) return [sizes.latest, sizes.fewest].map((size) => ({ voters: nodes, size: Math.min(size, declared) }));
-    if (declared < nodes.length)
-      return [electors.length === declared ? { voters: electors } : { voters: electors, unsure, size: declared }];
+    if (declared < nodes.length) {
+      // Some servers ask their learners too.
+      const sure = electors.length > declared ? electors.filter((node) => this.active.has(node)) : electors;
+      const others = nodes.filter((node) => !sure.includes(node));
+      return [sure.length === declared ? { voters: sure } : { voters: sure, unsure: others, size: declared }];
+    }
     if (!this.mayBeFewer || unsure.length === 0) return [{ voters: nodes }];
     const least = this.leastOf(electors);
     return [{ voters: nodes }, { voters: electors, unsure, ...(least > electors.length && { size: least }) }];
   }
 
-  /** A group that nobody founds alone has at least three voters. */
   private leastOf(electors: readonly NodeId[]): number {
-    return Math.max(electors.length, this.mayBeFewer === 'founded' ? 1 : Math.min(3, this.nodes.length));
+    return Math.max(electors.length, this.mayBeFewer === 'founded' ? 1 : Math.min(LEAST_VOTERS, this.nodes.length));
   }
 }
 

@@ -8,6 +8,16 @@ const MOST_COMMANDS = 16;
 /** How many entries are remembered, to see that one has reached some node without its command. */
 const MOST_ENTRIES = 2000;
 
+interface Conversion {
+  /** How many entries have come without their commands, and how many with. */
+  bare: number;
+  commands: number;
+  /** The last indexes that were counted. Entries may be sent again. */
+  bareIndex: number;
+  commandIndex: number;
+  hasLed?: true;
+}
+
 /** A witness votes and acknowledges entries, but gets them without their commands. So an empty command is no other one. */
 export class Witnesses {
   /** The nodes that seem to be witnesses: they have got an entry without the command that another node got. */
@@ -22,7 +32,22 @@ export class Witnesses {
   private readonly differed = new Map<NodeId, { readonly index: number; readonly digest: number }>();
   private readonly last = new Map<NodeId, { readonly index: number; readonly digest: number | undefined }>();
 
+  /** By node that had many commands before it got an entry without one: what it has got since. */
+  private readonly converted = new Map<NodeId, Conversion>();
+
   constructor(private readonly declared: readonly NodeId[] | undefined) {}
+
+  /** The nodes that may have become witnesses: from some entry on, they have got hardly any commands, and have not led. */
+  get late(): NodeId[] {
+    const fits = ({ bare, commands, hasLed }: Conversion): boolean =>
+      !hasLed && commands < Math.min(bare, MOST_COMMANDS);
+    return [...this.converted].flatMap(([node, conversion]) => (fits(conversion) ? node : []));
+  }
+
+  noteLeader(node: NodeId): void {
+    const conversion = this.converted.get(node);
+    if (conversion) conversion.hasLed = true;
+  }
 
   /** The entry that is sent to `node`, without its digest if that must not be compared. */
   comparable(node: NodeId, entry: Entry, index: number): Entry {
@@ -34,10 +59,15 @@ export class Witnesses {
     const isRepeated =
       isEmpty || digest === this.differed.get(node)?.digest || (digest === last?.digest && index !== last?.index);
     const surplus = (this.surplus.get(node) ?? 0) + (isRepeated ? -1 : 1);
-    // A node that has once been sent many commands is no witness.
+    // A node that has been sent many commands was no witness from the start.
     const mayBeWitness = surplus <= MOST_COMMANDS;
     this.surplus.set(node, mayBeWitness ? surplus : Number.POSITIVE_INFINITY);
     if (!mayBeWitness) this.suspected.delete(node);
+    const conversion = this.converted.get(node);
+    if (conversion && !isRepeated && index > conversion.commandIndex) {
+      conversion.commands++;
+      conversion.commandIndex = index;
+    }
     this.note(node, term, index, isEmpty ? 0 : (digest as number));
     return mayBeWitness && (isEmpty || (isRepeated && this.suspected.has(node))) ? { term } : entry;
   }
@@ -54,9 +84,22 @@ export class Witnesses {
       // The others may get the same command twice in a row too, but they soon get many different ones.
       const isPlaceholder = own !== 0 && last?.digest === own && last.index !== index && ![...got.values()].includes(0);
       this.differed.set(each, { index, digest: own });
-      if (!Number.isFinite(this.surplus.get(each)) || !(own === 0 || isPlaceholder)) continue;
-      this.suspected.add(each);
-      this.hasPlaceholders ||= isPlaceholder;
+      if (!(own === 0 || isPlaceholder)) continue;
+      if (Number.isFinite(this.surplus.get(each))) {
+        this.suspected.add(each);
+        this.hasPlaceholders ||= isPlaceholder;
+      } else this.noteBare(each, index);
     }
+  }
+
+  private noteBare(node: NodeId, index: number): void {
+    const conversion = getOrAdd(this.converted, node, () => ({
+      bare: 0,
+      commands: 0,
+      bareIndex: 0,
+      commandIndex: index,
+    }));
+    conversion.bare += Number(index > conversion.bareIndex);
+    conversion.bareIndex = Math.max(conversion.bareIndex, index);
   }
 }

@@ -14,14 +14,17 @@ import { folderWith } from '../../support/plugin-folder.js';
 const SERVER = `const net = require('node:net');
 const [id, needed] = process.argv.slice(-2);
 const lines = (socket, handle) => require('node:readline').createInterface({ input: socket }).on('line', (line) => {
-  const [, call, type, json] = /^(\\d+) (\\w+) (.*)/.exec(line);
-  handle(Number(call), type, JSON.parse(json));
+  const [, call, type, json] = /^(\\d+) (\\w+) (.*)/.exec(line) ?? [];
+  if (json) handle(Number(call), type, JSON.parse(json));
 });
 const send = (socket, call, type, fields) => socket.write(call + ' ' + type + ' ' + JSON.stringify({ term: 1, ...fields }) + '\\n');
 net.createServer((socket) => lines(socket, (call, type) => send(socket, call, type + 'Reply', { success: true }))).listen(7000);
 require('node:http').createServer((_, response) => response.end('null')).listen(8080);
 if (id === 'n1') setTimeout(() => {
   const peers = ['n2', 'n3'].map((host) => net.connect(7000, host));
+  // A forwarded request, and another service on Raft's port.
+  require('node:http').get('http://n2:8080/', (response) => response.resume());
+  net.connect(7000, 'n3').write('? ping\\n');
   let [last, acknowledged] = [0, 0];
   for (const peer of peers) {
     lines(peer, (call) => { acknowledged = Math.max(acknowledged, call); });
@@ -47,7 +50,13 @@ async function runOf(needed: number, nemesis: string, isRead = true) {
   const system = plugin.defineSystem({
     name: 'replicas',
     offers: ['read', 'write'],
-    node: { kind: 'guest', program, clientPort: 8080, command: ({ id }) => ({ command: ['server', id, `${needed}`] }) },
+    node: {
+      kind: 'guest',
+      program,
+      clientPort: 8080,
+      peerPorts: [7000],
+      command: ({ id }) => ({ command: ['server', id, `${needed}`] }),
+    },
     client: (context) =>
       plugin.httpClient(context, { request: () => ({ path: '/' }), outcome: () => plugin.outcomes.fail('no store') }),
     observation: isRead ? { peerMessages: { decoder: decoderOfManual() } } : {},
@@ -72,6 +81,10 @@ it('a leader that does not wait for acknowledgements breaks the quorum only if t
 it('one that waits is valid, is warned of its missing syncs, and has the same events as without the decoder', async () => {
   const { check, events } = await runOf(1, SLOW);
   expect(check).toMatchObject({ verdict: 'valid', facts: { 'in part: CommitQuorum': expect.any(Number) } });
+  expect(check?.facts).toMatchObject({
+    'foreign connections': 1,
+    'first foreign connection': expect.stringContaining('port 7000 of n3'),
+  });
   expect(check?.properties?.find(({ name }) => name === 'Commit quorum')?.lacks).toContain('had not synced');
   expect(check?.summary).toContain('although it had completed no sync');
   const unread = await runOf(1, SLOW, false);

@@ -69,8 +69,12 @@ it.each([
     const given = await advised(script, traffic);
     const [guessed, settled] = [judge(script, traffic), judge(script, traffic, given)];
     const about = `${unusual(dialect)} ${JSON.stringify(given)}`;
-    for (const { verdict, marked = [], summary } of [guessed, settled])
-      expect.soft([verdict, ...marked.map(({ kind }) => kind)], `${about} ${summary}`).toEqual(['valid']);
+    for (const result of [guessed, settled]) {
+      const { verdict, marked = [], summary } = result;
+      // Nothing can be checked until the mapping names the types.
+      const expected = result === guessed && dialect.names === 'own types' ? 'unknown' : 'valid';
+      expect.soft([verdict, ...marked.map(({ kind }) => kind)], `${about} ${summary}`).toEqual([expected]);
+    }
     // The doctor's line earns the ticks.
     for (const rule of ['ElectionSafety', 'VoteOnce'])
       expect.soft(rowOf(settled, rule)?.lacks, `${about} ${rule}`).toBeUndefined();

@@ -106,7 +106,7 @@ it('two leaders that commit different entries at one index break State Machine S
 
 describe('a commit with one acknowledgement among five nodes', () => {
   const transcript = (more?: object) => (peers: Peers) => {
-    peers.elect('n0', 1, ['n1', 'n2'], [0, 0], more);
+    peers.elect('n0', 1, more ? ['n1', 'n2'] : FIVE.slice(1), [0, 0], more);
     peers.commit('n0', 1, ['n1'], [0, 0], more);
   };
 
@@ -136,7 +136,7 @@ describe('a commit with one acknowledgement among five nodes', () => {
   it('is found although an earlier term had a message of unknown content', () => {
     const result = judged(
       (peers) => {
-        peers.elect('n0', 1, ['n1', 'n2']);
+        peers.elect('n0', 1, FIVE.slice(1));
         peers.commit('n0', 1, ['n1', 'n2']);
         for (const follower of ['n1', 'n2']) {
           peers.pass('n0', follower, { type: 'Other', term: 1 });
@@ -195,6 +195,7 @@ it('the commits of a leader that goes on after a restart are judged', () => {
 
 it('a departure that a stored schedule shows stays a violation, also under the name of the check of logs', () => {
   const transcript = (peers: Peers) => {
+    peers.campaign('n2', 'n3', 'n4');
     peers.elect('n0', 1, ['n1']);
     peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1 });
   };
@@ -261,6 +262,15 @@ describe("in the server's own words", () => {
     expect(broken(run(VOTE, ANSWER, [{ type: 'Heartbeat' }]))).toEqual(['CommitQuorum']);
   });
 
+  it.each(['TimeoutNow', 'timeout_now', 'Raft.Step/MsgTimeoutNow', 'TimeoutNowResponse', 'error'])(
+    '`%s` is understood, and explains no commit',
+    (type) => expect(broken(run(VOTE, ANSWER, [{ type }]))).toEqual(['CommitQuorum']),
+  );
+
+  it('an outcome may be the text of a Boolean, and so may the mark of a pre-vote', () => {
+    expect(rowOf(run({ ...VOTE, granted: 'true', preVote: 'false' }, ANSWER), 'One vote in a term')).toMatch(/^holds/);
+  });
+
   it('a misspelt name in the mapping is reported', () => {
     expect(run(VOTE, ANSWER, [], { AppendEntries: { leaderCommit: ['comitted'] } }).summary).toBe(
       "Not checked: no message uses the mapping's name for AppendEntries.leaderCommit.",
@@ -286,17 +296,55 @@ describe('what cannot be read gives neither a pass nor a violation', () => {
       /returned -1 as the leaderCommit of AppendEntries/,
     ],
     ['TLS', (peers) => peers.write('n2', 'n0', Buffer.from([22, 3, 1, 0, 90, 1])), /encrypted with TLS/],
-    ['a lost packet', ({ reader }) => reader.observe(9, { kind: 'lost', reason: 'it lost a packet' }), /lost a packet/],
+    ...(
+      [
+        ['a term', { type: 'AppendEntries', term: 'T5', leaderCommit: 1 }, /its term is not a whole number, but "T5"/],
+        [
+          "an entry's term",
+          { type: 'AppendEntries', term: 1, prevLogIndex: 1, entries: [{ term: 'T1' }] },
+          /the term of an entry is not a whole number/,
+        ],
+        ["a heartbeat's commit index", { type: 'Ping', term: 1, commit: '#2' }, /its leaderCommit is not a whole/],
+        ['a mapped outcome', { type: 'AppendEntriesResponse', term: 1, status: 'fine' }, /as in 'status=ok'/],
+      ] as const
+    ).map(([what, body, reason]): (typeof gaps)[number] => [
+      `${what} as text`,
+      (peers) => peers.write('n0', 'n1', { body }),
+      reason,
+    ]),
+    [
+      'a flag of a decoder as text',
+      (peers) => peers.pass('n1', 'n0', { type: 'AppendEntriesResponse', term: 1, success: 'false' as never }),
+      /returned "false" as `success`/,
+    ],
   ];
+  const mapping = { heartbeat: ['Ping'], AppendEntriesResponse: { success: ['status'] } };
 
-  it.each(gaps)('%s', (_, gap, reason) => {
-    const result = judged((peers) => {
+  it.each<[string, (peers: Peers) => void, boolean]>([
+    ['a lost packet', ({ reader }) => reader.observe(9, { kind: 'lost', reason: 'it lost a packet' }), false],
+    ['a traitor', ({ reader }) => reader.stop(9, 'a node became a traitor'), false],
+    ['garbage from a disk that Assay has spoilt', (peers) => peers.write('n1', 'n0', Buffer.from('{"\n')), true],
+  ])('%s is not checked, and leaves the verdict', (_, gap, isSpoilt) => {
+    const transcript = (peers: Peers) => {
       peers.elect('n0', 1, ['n1']);
-      peers.commit('n0', 1, ['n1']);
       gap(peers);
-      peers.commit('n0', 1, [], [1, 1]);
-    });
-    expect(result).toMatchObject({ verdict: 'valid', caveat: 'not-judged', summary: expect.stringMatching(reason) });
+      peers.commit('n0', 1, []);
+    };
+    const result = judged(transcript, { mayHaveSpoiltBytes: () => isSpoilt });
+    expect(result).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
+  });
+
+  it.each(gaps)('%s makes the check unknown', (_, gap, reason) => {
+    const result = judged(
+      (peers) => {
+        peers.elect('n0', 1, ['n1']);
+        peers.commit('n0', 1, ['n1']);
+        gap(peers);
+        peers.commit('n0', 1, [], [1, 1]);
+      },
+      { mapping },
+    );
+    expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(reason) });
     for (const row of Object.values(rowsOf({ checks: [result] }))) {
       expect(row).toMatch(/^unchecked/);
       expect(row).toMatch(reason);
@@ -314,9 +362,10 @@ describe('what cannot be read gives neither a pass nor a violation', () => {
 
   it('other ports are not read', () => {
     const transcript = (peers: Peers) => peers.write('n2', 'n0', Buffer.from('?\n'), 8080);
-    expect(judged(transcript, { ports: [7000] }).summary).toBe(
-      'Not checked: Assay saw no traffic between the nodes on port 7000.',
-    );
+    expect(judged(transcript, { ports: [7000] })).toMatchObject({
+      verdict: 'unknown',
+      summary: 'Not checked: Assay saw no traffic between the nodes on port 7000.',
+    });
   });
 
   it('unknown names are listed, with the way out', () => {
@@ -349,6 +398,7 @@ describe('a promise without a sync since its request', () => {
     };
     const { marked = [] } = judged(
       (peers) => {
+        peers.campaign('n4');
         lead(peers, 'n0', 1);
         loadUs = 7;
         lead(peers, 'n2', 2);

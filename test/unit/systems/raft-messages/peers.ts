@@ -45,6 +45,11 @@ export class Peers {
     this.write(from, to, { raft, ...more })();
   }
 
+  /** Lets these nodes show that they are voters. */
+  campaign(...nodes: string[]): void {
+    for (const node of nodes) this.pass(node, 'n0', { type: 'RequestVote', term: 1, preVote: true });
+  }
+
   elect(
     leader: string,
     term: number,

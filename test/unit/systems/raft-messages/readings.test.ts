@@ -92,18 +92,26 @@ describe('two leaders of one term', () => {
     expect(withField(extra).outcome).toMatch(/^invalid ElectionSafety.*VoteOnce/);
   });
 
-  it('are a violation beside a field whose groups would share a log', () => {
-    const servers = new Servers();
-    servers.extra = { epoch: 5 };
-    servers
-      .vote('n0', 'n2', 1)
-      .append('n0', 'n2', 1, [0, 0], ['a'])
-      .vote('n0', 'n2', 2, [1, 1])
-      .append('n0', 'n2', 2, [1, 1], []);
-    servers.extra = { epoch: 6 };
-    expect(servers.vote('n1', 'n2', 2, [1, 1]).append('n1', 'n2', 2, [1, 1], []).outcome).toMatch(
-      /^invalid ElectionSafety/,
-    );
+  describe('whose logs begin alike', () => {
+    /** n0 and then n1 lead term 2. Each step has its own further fields. */
+    const play = ([first, second, third]: object[], mapping = {}) => {
+      const servers = new Servers({ mapping });
+      const using = (extra: object | undefined) => Object.assign(servers, { extra });
+      using(first).vote('n2', 'n0', 1).append('n2', 'n0', 1, [0, 0], ['a']).append('n2', 'n1', 1, [0, 0], ['a']);
+      using(second).vote('n0', 'n2', 2, [1, 1]).append('n0', 'n2', 2, [1, 1], ['b']);
+      return using(third).vote('n1', 'n2', 2, [1, 1]).append('n1', 'n2', 2, [1, 1], ['x']);
+    };
+    const split = [{ tablet: 5 }, { tablet: 5 }, { tablet: 6 }];
+
+    it('are no violation if one may lead a group that was split off from a silent parent', () => {
+      expect(play(split).outcome).toBe('valid');
+      expect(play(split).row('Election Safety')).toMatch(/^partly.*`groups: 'tablet'`/);
+      expect(play(split, { groups: [] }).outcome).toMatch(/^invalid ElectionSafety/);
+    });
+
+    it('are a violation if each process has its own value of the field', () => {
+      expect(play([{ boot: 41 }, { boot: 17 }, { boot: 93 }]).outcome).toMatch(/^invalid ElectionSafety/);
+    });
   });
 
   it('hide no violation within a group, whose trace is saved', () => {
@@ -218,6 +226,39 @@ it('an entry without its command is no other entry, unless the witnesses are dec
   expect(play().row('Leader Append-Only')).toContain("`witnesses: [ 'n2' ]`");
   expect(play({ witnesses: ['n2'] }).outcome).toBe('valid');
   expect(play({ witnesses: [] }).outcome).toBe('invalid LeaderAppendOnly');
+});
+
+describe('a node that stops getting commands after many', () => {
+  /** n1 gets each command, and n2 what `copy` makes of it. */
+  const play = (copy: (index: number, command: string) => string, mapping = {}) => {
+    const servers = new Servers({ mapping }).vote('n0', 'n1', 1);
+    for (let index = 0; index < 80; index++) {
+      const [previous, command] = [[index, index && 1], `c${index}`];
+      servers.append('n0', 'n1', 1, previous, [command], index);
+      servers.append('n0', 'n2', 1, previous, [copy(index, command)], index);
+    }
+    return servers;
+  };
+  const from = (first: number, bare: string) => (index: number, command: string) => (index < first ? command : bare);
+
+  it.each(['', 'metadata'])('may have become a witness, if it gets %j instead', (bare) => {
+    expect(play(from(40, bare)).outcome).toBe('valid');
+    expect(play(from(40, bare)).row('Leader Append-Only')).toContain("`witnesses: [ 'n2' ]`");
+    expect(play(from(40, bare), { witnesses: [] }).outcome).toMatch(/^invalid/);
+  });
+
+  it.each([
+    [40, 41],
+    [30, 60],
+    [76, 77],
+  ])('has lost them if they return, after a gap from %i to %i', (first, end) => {
+    expect(play((index, command) => (index >= first && index < end ? '' : command)).outcome).toMatch(/^invalid/);
+  });
+
+  it('has lost them if it then leads', () => {
+    const servers = play(from(40, '')).vote('n2', 'n1', 2, [80, 1]).append('n2', 'n1', 2, [80, 1], []);
+    expect(servers.outcome).toMatch(/^invalid/);
+  });
 });
 
 describe('a follower that accepts entries after one that it was never sent', () => {

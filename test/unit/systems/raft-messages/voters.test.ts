@@ -117,12 +117,42 @@ it('the check of the idle cluster may remove any one member', () => {
 
 it("an adapter's learners do not count, once the elections have shown who votes", () => {
   const verdictWith = (follower: string) => {
-    const peers = new Peers({ nodes: FIVE, voters: 3 });
+    const peers = new Peers({ nodes: FIVE, mapping: { voters: 3 } });
     peers.elect('n0', 1, ['n1', 'n2']);
     peers.commit('n0', 1, [follower]);
     return rowOf(peers.reader.conclude());
   };
   expect([verdictWith('n2'), verdictWith('n3')]).toEqual(['holds: 1 commit', 'broken: broken: CommitQuorum']);
+});
+
+describe('a commit by two of five, of which two have never voted', () => {
+  const judged = (before: (peers: Peers) => void, mapping = {}, followers = ['n1']) => {
+    const peers = new Peers({ nodes: FIVE, mapping });
+    before(peers);
+    peers.elect('n0', 1, ['n1', 'n2']);
+    peers.commit('n0', 1, followers);
+    return peers.reader.conclude();
+  };
+  const REQUEST = { type: 'RequestVote', term: 1 } as const;
+  const ask = (peers: Peers) => ['n3', 'n4'].map((node) => peers.write('n0', node, { raft: REQUEST }));
+
+  it.each<[string, (peers: Peers) => void]>([
+    ['were never asked', () => {}],
+    ['have ignored the request', (peers) => ask(peers).map((deliver) => deliver())],
+  ])('is no violation if they %s, and earns its tick once `voters` is declared', (_, before) => {
+    expect(judged(before)).toMatchObject({ verdict: 'valid', facts: { 'findings that another reading explains': 1 } });
+    expect(rowOf(judged(before))).toMatch(/^partly.*n3 and n4 never voted.*`voters: 3`/);
+    expect(rowOf(judged(before, { voters: 3 }))).toBe('holds: 1 commit');
+    expect(judged(before, { voters: 5 }).verdict).toBe('invalid');
+    expect(judged(before, {}, []).verdict).toBe('invalid');
+  });
+
+  it.each<[string, (peers: Peers) => void]>([
+    ['have campaigned', (peers) => peers.campaign('n3', 'n4')],
+    ['were asked, and could not hear it', ask],
+  ])('is a violation if they %s', (_, before) => {
+    expect(judged(before).anomalies[0]?.kind).toBe('CommitQuorum');
+  });
 });
 
 it('a group that has grown is judged by its latest size, and no tick rests on its smallest', () => {

@@ -106,6 +106,8 @@ function delivered(seen: SeenMessage, message: PartialMessage): void {
     case 'InstallSnapshotResponse':
       if (message.installed !== false) onAckDelivered(seen, term, message.lastIncludedIndex);
       break;
+    case 'TimeoutNow':
+      break;
     default:
       // Assume that an unknown message may be a vote, an acknowledgement or a snapshot, in a form that the trace format
       // does not know.

@@ -147,7 +147,7 @@ describe('a mapping that nobody asked for', () => {
     expect(wire.conclude()).toMatchObject({
       caveat: 'warning',
       summary: expect.stringContaining(
-        '5 messages could not be read. The first was message 12, request_vote of n2: its term is not a whole number.',
+        '5 messages could not be read. The first was message 12, request_vote of n2: its term is not a whole number, but "two".',
       ),
     });
   });
