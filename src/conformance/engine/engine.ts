@@ -41,10 +41,12 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
   foreign = 0;
   readonly foreignNames = new Map<string, string>();
   /**
-   * Nodes whose state in the specification may have missed a step: before any refusal, they recorded an unknown event
-   * or received a message without a type.
+   * Nodes whose state in the specification may have missed a step: before any refusal, they recorded an unknown event,
+   * or received a message without a type or with several possible handlers.
    */
   readonly misread = new Set<number>();
+  /** Describes the first message that several handlers of a user's specification accepted. */
+  ambiguity: string | undefined;
   /** Messages that the mapping cannot read. */
   unread = 0;
   uncompared = 0;
@@ -236,6 +238,16 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
 
   private passOver(node: number): void {
     if (!this.refusals.nodes.has(node) && this.invariants.violations.total === 0) this.misread.add(node);
+  }
+
+  handled(node: number, message: Message, taken: CountedRule<Node, Message, Shared>, before: Node): void {
+    if (!this.options.isOwn || this.misread.has(node)) return;
+    const other = this.rules
+      .handlersOf(message.type)
+      .find((each) => each !== taken && each.rule.consumes !== false && !each.firstFailed(before, message, node));
+    if (!other) return;
+    this.ambiguity ??= `Both ${taken.rule.name} and ${other.rule.name} accept a message ${message.type}, and the trace does not say which the node took. Give them guards that exclude each other.`;
+    this.passOver(node);
   }
 
   numberOf(id: unknown): number {

@@ -20,6 +20,8 @@ export interface EngineContext<Node, Message extends Addressed, Shared> {
   mayResend(event: ParsedEvent<Message>): boolean;
   /** Whether no step can have sent this message. This does not rely on the outbox, which may have dropped messages. */
   knowsUnsent(event: ParsedEvent<Message>): boolean;
+  /** Called after a handler has consumed a message, with the node's state before that step. */
+  handled(node: number, message: Message, taken: CountedRule<Node, Message, Shared>, before: Node): void;
   /** Called after each step. */
   taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
 }
@@ -151,7 +153,9 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
       const guard = counted.firstFailed(this.state, message, this.self);
       const failed = guard ?? this.step(counted, message).unmet;
       if (failed !== undefined) (failed as CountedGuard<Node>).failures++;
-      if (guard === undefined && rule.consumes !== false) return;
+      if (guard !== undefined || rule.consumes === false) continue;
+      this.engine.handled(this.self, message, counted, this.receivedIn);
+      return;
     }
   }
 

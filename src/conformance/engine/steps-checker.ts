@@ -138,6 +138,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     unknownReasons: [
       events === 0 && 'The trace is empty, so no step was checked.',
       foreignEventsReason(foreign, events, names),
+      (suspect && engine.ambiguity) ?? false,
       missingStartsReason(silent, consumed),
       unknownReason,
       engine.schedule.steps === 0 &&

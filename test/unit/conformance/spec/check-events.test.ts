@@ -1,4 +1,4 @@
-import { checkEvents, type WrittenEvent } from 'assay/spec';
+import { checkEvents, defineProtocol, defineSpecification, type WrittenEvent } from 'assay/spec';
 import { describe, expect, it } from 'vitest';
 import { passing, relay } from './relay.js';
 
@@ -30,6 +30,39 @@ describe('checkEvents', () => {
       'Before event 4 of c, at events[9], it was in the state holds = false, laps = 3, gaveTo = [a].',
     );
     expect(report).toContain('The guard that failed is Holds');
+  });
+
+  it.each([
+    [true, 'refused', 'unknown', /Both Accept and Refuse accept a message Offer/],
+    [true, 'accepted', 'valid', /are steps of the specification/],
+    [false, 'refused', 'invalid', /Not steps of/],
+  ])('with a second handler that is enabled (%s), a node that has %s is %s', (mayRefuse, answer, verdict, summary) => {
+    const handler = (name: string, answer: string, holds: boolean) => ({
+      name,
+      statement: `A node has ${answer} the offer.`,
+      on: ['Offer'],
+      guards: [{ name: 'May', statement: 'The node may do so.', holds: () => holds }],
+      effect: (node: { answer: string }) => void Object.assign(node, { answer }),
+    });
+    const specification = () =>
+      defineSpecification<{ answer: string }, { type: string; from: number; to: number }>({
+        initial: { nodes: [{ answer: '' }, { answer: '' }] },
+        actions: [
+          {
+            name: 'Offer',
+            statement: 'A node makes an offer.',
+            effect: (_, __, { self, sends }) => void sends.push({ type: 'Offer', from: self, to: 1 - self }),
+          },
+        ],
+        handlers: [handler('Accept', 'accepted', true), handler('Refuse', 'refused', mayRefuse)],
+        invariants: [],
+      });
+    const events = [
+      { node: 'a', name: 'Offer' },
+      { node: 'b', name: 'Receive', from: 'a', message: { type: 'Offer' }, state: { answer } },
+    ];
+    const result = checkEvents(defineProtocol({ name: 'offers', bounds: { nodes: 2 }, specification }), events);
+    expect([result.verdict, result.summary]).toEqual([verdict, expect.stringMatching(summary)]);
   });
 
   it('compares the state of a receipt and of a State', () => {
