@@ -53,6 +53,12 @@ export function lineClient(context: ClientContext<unknown>, options: LineClientO
   };
 }
 
+/**
+ * The clusters, by their `requests`, whose answers have had more lines than a client read. Such a line may also come after
+ * the next request, and pass for its answer. So no client of these clusters uses a connection twice.
+ */
+const SENDS_MORE_LINES = new WeakSet<object>();
+
 /** One client's connections. */
 class Lines {
   /** Those that carry no request. */
@@ -107,7 +113,9 @@ class Lines {
   private takeKept(node: NodeId): TcpConnection | undefined {
     const connection = this.kept.get(node);
     this.kept.delete(node);
-    if (connection?.isIdle) return connection;
+    const { requests } = this.context;
+    if (connection?.unreadBytes && !this.options.isComplete) SENDS_MORE_LINES.add(requests);
+    if (connection?.isIdle && !SENDS_MORE_LINES.has(requests)) return connection;
     connection?.close();
     return undefined;
   }

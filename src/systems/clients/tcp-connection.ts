@@ -19,6 +19,8 @@ export interface TcpOptions {
 export interface TcpConnection {
   /** Whether it is open, and everything that has arrived was read. */
   readonly isIdle: boolean;
+  /** How many bytes have arrived that no read has taken. */
+  readonly unreadBytes: number;
   /** @throws Error that begins with "not sent" if the connection has ended */
   write(data: string | Uint8Array): void;
   /** Exactly so many bytes. */
@@ -98,6 +100,10 @@ class Connection implements TcpConnection {
 
   get isIdle(): boolean {
     return this.endReason === undefined && this.unread.length === 0 && !this.transport.isForgotten?.();
+  }
+
+  get unreadBytes(): number {
+    return this.unread.length;
   }
 
   write(data: string | Uint8Array): void {

@@ -45,6 +45,14 @@ describe('a client for lines', () => {
     expect(n2.executed).toEqual([]);
   });
 
+  it('uses no connection twice once an answer has had a second line, which might come late next time', async () => {
+    const { n1, client } = await cluster('serves');
+    n1.trailer = 'END\n';
+    await client.invoke({ f: 'read', node: 'n1' });
+    for (const _ of [1, 2, 3]) expect(await client.invoke(WRITE)).toMatchObject({ type: 'ok', value: 'done' });
+    expect(n1.connections).toBe(4);
+  });
+
   it('tries the next node if the greeting fails', async () => {
     const { client } = await cluster('down', { greet: (connection) => connection.ask('ping') });
     expect(await client.invoke(WRITE)).toMatchObject({ type: 'ok', value: 'done', node: 'n2' });

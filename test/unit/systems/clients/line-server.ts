@@ -20,6 +20,8 @@ export class LineServer {
   /** Every write that it executed. */
   readonly executed: string[] = [];
   connections = 0;
+  /** What it sends after the answer to a read. */
+  trailer = '';
   private readonly sockets = new Set<Socket>();
 
   private constructor(private readonly server: Server) {
@@ -80,7 +82,8 @@ export class LineServer {
       return;
     }
     if (line.startsWith('write ')) this.executed.push(line.slice('write '.length));
-    if (mode === 'serves') socket.write(line === 'read' ? `${this.executed.at(-1) ?? 'null'}\n` : 'done\n');
+    if (mode === 'serves')
+      socket.write(line === 'read' ? `${this.executed.at(-1) ?? 'null'}\n${this.trailer}` : 'done\n');
     else if (mode === 'answers-half') socket.end('do');
     else if (mode === 'dies') socket.resetAndDestroy();
   }
