@@ -128,6 +128,14 @@ export class CrashReports {
     return { timeUs, ...judgement };
   }
 
+  /** Reports the panics in one of the adapter's `logFiles`. Its lines have no times, so each gets the excuses of the whole run. */
+  reportLogFile(bytes: Uint8Array, stoppingUs: Micros, disk: CrashContext['disk']): void {
+    const situation: CrashContext = { disk, isStopping: true, isUndated: true, hasAnswered: true, machine: {} };
+    const lines = Buffer.from(bytes).toString().split('\n');
+    const log = lines.map((text) => ({ text, timeUs: stoppingUs }));
+    for (const finding of this.ofLog(log, () => situation)) this.report(finding);
+  }
+
   /**
    * Judges the panics of one process that did not end it: it lived on, or a fault or the run stopped it first.
    *

@@ -86,16 +86,10 @@ export class ContainerCrashes {
     }
   }
 
-  /** Searches the adapter's `logFiles`. Their lines have no times, so each gets the excuses of the whole run. */
+  /** Searches the adapter's `logFiles`. */
   examineFiles(node: NodeContainer, files: readonly DataFile[], stoppingUs: Micros): void {
     const disk = node.diskTroubleBetween(0, Number.POSITIVE_INFINITY);
-    const situation: CrashContext = { disk, isStopping: true, isUndated: true, hasAnswered: true, machine: {} };
-    const reports = this.reports.get(node.id);
-    for (const { bytes } of files) {
-      const lines = Buffer.from(bytes).toString().split('\n');
-      const log = lines.map((text) => ({ text, timeUs: stoppingUs }));
-      for (const finding of reports?.ofLog(log, () => situation) ?? []) reports?.report(finding);
-    }
+    for (const { bytes } of files) this.reports.get(node.id)?.reportLogFile(bytes, stoppingUs, disk);
   }
 
   private timed(log: readonly LogLine[]): { text: string; timeUs: Micros }[] {

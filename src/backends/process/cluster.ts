@@ -27,6 +27,7 @@ import { CpuWaitMeter } from './cpu-wait-meter.js';
 import type { ClockLibrary } from './faults/clock-library.js';
 import { ProcessFaults } from './faults/faults.js';
 import { WallClock } from './faults/wall-clock.js';
+import { readLogFiles } from './log-files.js';
 import { notReadyError } from './not-ready.js';
 import { RestartableNode } from './restartable-node.js';
 import { RealScheduler } from './scheduler.js';
@@ -189,6 +190,7 @@ export class ProcessCluster implements Cluster {
   private async remove(): Promise<void> {
     const { onLog, onNote } = this.options;
     const machines = [...this.machines.values()];
+    const stoppingUs = this.clock.nowUs();
     this.scheduler.stop();
     try {
       await Promise.all(machines.map((machine) => machine.stop()));
@@ -196,6 +198,8 @@ export class ProcessCluster implements Cluster {
         const lines = ports.log.lines();
         onLog?.(id, { lines, isCutOff: ports.log.isCutOff });
         saveLog(this.options, id, lines);
+        for (const bytes of readLogFiles(this.options.system.logFiles ?? [], ports.files.data))
+          ports.crashes.reportLogFile(bytes, stoppingUs, undefined);
       }
       this.saved.flush();
     } finally {
