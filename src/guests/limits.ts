@@ -13,8 +13,12 @@ export interface Limits {
 
 export const TURN_LIMITS: Omit<Limits, 'memoryMiB'> = { cpuMs: 5000, calls: 250_000, fuel: 500_000_000 };
 
-export function describeOutOfMemory({ memoryMiB }: Limits): string {
-  return `outgrew its memory of ${memoryMiB} MiB`;
+/** The memory is the simulator's choice, so a correct program may need more. */
+export function describeOutOfMemory({ memoryMiB }: Pick<Limits, 'memoryMiB'>): SimulatorLimitation {
+  return {
+    what: `outgrew its memory of ${memoryMiB} MiB`,
+    wayOut: 'Look for a leak. If it needs that much, run it as a Linux program, whose limit is ASSAY_NODE_MEMORY.',
+  };
 }
 
 /** What a program needs and the simulator lacks. `what` continues "n1 …". */

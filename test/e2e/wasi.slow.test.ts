@@ -80,24 +80,21 @@ describe('a node that misbehaves', () => {
     ['rust', 'panic', /no id for c\d+.*ids::main/],
     ['go', 'panic', /index out of range.*main\.misbehave/],
   ];
-  const slow: Case[] = [
-    ['c', 'grow', /outgrew its memory of 512 MiB.*malloc/],
-    ['go', 'grow', /outgrew its memory of 512 MiB/],
-  ];
   for (const each of quick) check(each);
-  for (const each of slow) nightly(check)(each);
 
-  const spins = ([language, how, frame]: Case) =>
+  const endsRun = ([language, how, frame]: Case) =>
     it.skipIf(LACKS[language])(`in ${language} with "${how}" makes the run unknown, with its stack`, async () => {
       const { record } = await runNode(await compileWasi(language, NODES[language]), [...BRIEFLY, '--args', how]);
       expect(record).toMatchObject({
         verdict: 'unknown',
-        error: { code: 'spun', message: expect.stringMatching(frame) },
+        error: { code: how === 'grow' ? 'unsupported' : 'spun', message: expect.stringMatching(frame) },
       });
     });
-  for (const how of ['spin', 'clock', 'yield']) nightly(spins)(['c', how, /misbehave/]);
-  nightly(spins)(['go', 'spin', /main\./]);
-  nightly(spins)(['go', 'yield', /runtime\./]);
+  for (const how of ['spin', 'clock', 'yield']) nightly(endsRun)(['c', how, /misbehave/]);
+  nightly(endsRun)(['c', 'grow', /outgrew its memory of 512 MiB.*malloc/s]);
+  nightly(endsRun)(['go', 'grow', /outgrew its memory of 512 MiB/]);
+  nightly(endsRun)(['go', 'spin', /main\./]);
+  nightly(endsRun)(['go', 'yield', /runtime\./]);
 
   it.skipIf(LACKS.rust)('is not blamed for the threads that WASI lacks', async () => {
     const { record, stdout, stderr } = await runNode(await compileWasi('rust', NODES.rust), [

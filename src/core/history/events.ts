@@ -143,7 +143,7 @@ export interface NodeStatus {
  *
  * - `exit`: it exited by itself
  * - `panic`: it logged a panic and continued, or the run stopped it before it could exit
- * - `crash`: the simulator ended a guest that trapped, threw or outgrew its memory
+ * - `crash`: the simulator ended a guest that trapped or threw
  * - `never-ready`: it ended before it ever answered, without a panic; most likely it was started wrongly
  * - `killed`: something outside the run killed it
  * - `no-memory`, `no-space`: the machine had no memory or disk space left

@@ -45,10 +45,10 @@ export class ScriptProcess implements Guest {
       let last: SyscallReply | TurnEndReason | undefined;
       for (const request of messages as SyscallRequest[]) last = this.serve(request);
       if (failure === 'spun') return { kind: 'spun', stack: framesIn(stack) };
-      if (failure) return { kind: 'crashed', reason: describeOutOfMemory(this.limits), stack: [] };
+      if (failure) return { kind: 'unsupported', ...describeOutOfMemory(this.limits) };
       if (last && 'kind' in last) {
         // The next process on this worker would be blamed for the garbage.
-        if (last.kind === 'crashed' && last.reason === describeOutOfMemory(this.limits)) thread.terminate();
+        if (last.kind === 'unsupported' && last.what === describeOutOfMemory(this.limits).what) thread.terminate();
         return last;
       }
       next = { ...last, nowUs: machine.nowUs() };

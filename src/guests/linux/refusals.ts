@@ -16,12 +16,18 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   ESOCKTNOSUPPORT: /socket type not supported/i,
 };
 
+/** A class loader that hides the JVM's boot classes, as those of OSGi may, fails at the first probe. */
+const LACKS_PROBE = /(NoClassDefFoundError|ClassNotFoundException)\W+assay[./]Probe\b/;
+const WITHOUT_PROBES = "Turn the probes off with `packages: []` in the adapter's `node`.";
+
 export function unsupportedCallOf(what: string, errno: number): UnsupportedCall {
   return { what, error: nameOfErrno(errno), isRoutine: ROUTINE.test(what) };
 }
 
-/** The limit of the simulator behind a process's last words, if they tell of something that it was refused. */
+/** The limit of the simulator behind a process's last words, if they tell of something that it was refused, or of Assay's probes. */
 export function simulatorLimitIn(line: string, refusals: readonly UnsupportedCall[]): SimulatorLimitation | undefined {
+  if (LACKS_PROBE.test(line))
+    return { what: `cannot load the class of Assay's probes. It logged: ${line}`, wayOut: WITHOUT_PROBES };
   const told = refusals.filter((refusal) => tellsOf(line, refusal));
   const refusal =
     told.findLast(({ what }) => line.includes(what)) ??

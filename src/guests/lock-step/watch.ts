@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { TurnEndReason } from '../guest.js';
-import { TURN_LIMITS } from '../limits.js';
+import { describeOutOfMemory, TURN_LIMITS } from '../limits.js';
 
 /**
  * The limits of one step, apart from its CPU time. Elapsed time is not limited, because a busy machine can delay any
@@ -10,7 +10,7 @@ import { TURN_LIMITS } from '../limits.js';
 const MOST = {
   sleepMs: 10_000,
   waitMs: 20_000,
-  memoryBytes: 2 * 2 ** 30,
+  memoryMiB: 2048,
   outputBytes: 64 * 2 ** 20,
 } as const;
 
@@ -36,8 +36,7 @@ export class StepLimiter {
     const { cpuMs, memoryBytes, threads, asleep } = usageBelow(this.shell);
     this.firstCpuMs ??= cpuMs;
     if (cpuMs - this.firstCpuMs > TURN_LIMITS.cpuMs) return SPUN;
-    if (memoryBytes > MOST.memoryBytes)
-      return { kind: 'crashed', reason: `outgrew its ${MOST.memoryBytes / 2 ** 30} GiB of memory`, stack: [] };
+    if (memoryBytes > MOST.memoryMiB * 2 ** 20) return { kind: 'unsupported', ...describeOutOfMemory(MOST) };
     // Add up the time asleep instead of requiring one long sleep, because runtimes have threads that wake periodically.
     if (asleep === threads) this.sleptMs += LOOK_MS;
     const mostMs = threads > 0 ? MOST.sleepMs : MOST.waitMs;

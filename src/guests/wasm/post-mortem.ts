@@ -64,7 +64,7 @@ export class PostMortem {
             'If the program calls signal.Notify, build it without -ldflags=-s. If it profiles the CPU, turn profiling off.',
         };
       case 'outgrew':
-        return crashed(describeOutOfMemory(this.program.limits));
+        return { kind: 'unsupported', ...describeOutOfMemory(this.program.limits), stack };
       case 'overflowed':
         return crashed('overflowed its stack');
       case 'trapped': {

@@ -137,7 +137,7 @@ export class SyscallClient {
     const { external_memory, used_heap_size } = getHeapStatistics();
     // The heap also holds garbage.
     if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
-      this.end({ kind: 'crashed', reason: describeOutOfMemory(limits), stack: [] });
+      this.end({ kind: 'unsupported', ...describeOutOfMemory(limits) });
   }
 
   private add(wish: RequestBody): void {

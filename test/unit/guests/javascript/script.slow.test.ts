@@ -229,14 +229,14 @@ describe('a process ends', () => {
   const grows = (loop: string) =>
     it(`if it outgrows its memory in ${loop}`, async () => {
       const { halt } = await run(`const all = []; ${loop}`, { memoryMiB: 32, cpuMs: 60_000 });
-      expect(halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
+      expect(halt).toMatchObject({ kind: 'unsupported', what: 'outgrew its memory of 32 MiB' });
     });
   grows('setInterval(() => all.push(Buffer.alloc(1e6)), 1)');
   grows('for (;;) all.push(new Array(1000).fill(1))');
   it('if it leaks, and the next one is not blamed for that', async () => {
     const limits = { memoryMiB: 32, cpuMs: 60_000 };
     const leaked = await run('const all = []; setInterval(() => all.push(new Array(50_000).fill(1)), 1)', limits);
-    expect(leaked.halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
+    expect(leaked.halt).toMatchObject({ kind: 'unsupported', what: 'outgrew its memory of 32 MiB' });
     expect((await run('setTimeout(() => {}, 5)', limits)).halt).toEqual(EXITED);
   });
   it('in the first of its ticks, and the next one gets none of the others', async () => {

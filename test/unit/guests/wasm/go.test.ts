@@ -35,7 +35,11 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
   it.each([
     ['spin', { kind: 'spun' }, /^main\./],
     ['yield', { kind: 'spun' }, /^runtime\./],
-    ['grow', { kind: 'crashed', reason: 'outgrew its memory of 32 MiB' }, /^runtime\.\(\*mheap\)\./],
+    [
+      'grow',
+      { kind: 'unsupported', what: 'outgrew its memory of 32 MiB', wayOut: expect.any(String) },
+      /^runtime\.\(\*mheap\)\./,
+    ],
   ])('ends with a stack if it does %s, and leaves nothing behind in its instance', (how, halt, frame) => {
     const before = live('well');
     expect(live(how).halt).toEqual({

@@ -86,7 +86,11 @@ describe('a guest on a worker', async () => {
     ['loops on a call', forever(OP.call, YIELD, OP.drop), spun],
     ['fills memory 300 times', new Array(300).fill(fill).flat(), spun],
     ['traps', [OP.unreachable], crashed(/^trapped: unreachable/)],
-    ['grows for ever', forever(...grow(1), OP.drop), crashed(/^outgrew its memory of 1 MiB/)],
+    [
+      'grows for ever',
+      forever(...grow(1), OP.drop),
+      expect.objectContaining({ kind: 'unsupported', what: 'outgrew its memory of 1 MiB' }),
+    ],
     ['grows to the limit', exitWith(...grow(15), OP.memorySize, 0, OP.add), { kind: 'exited', code: 17 }],
     ['has bytes like a loop in a vector', exitWith(...vector), { kind: 'exited', code: OP.loop }],
   ];
