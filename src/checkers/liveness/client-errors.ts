@@ -3,6 +3,7 @@ import type { CompletionEvent, RunEvent } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { count } from '../../core/kernel/count.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { TextReadTracker } from '../text-reads.js';
 import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from './rest/service-goals.js';
 import { UNCONDITIONAL_OPERATIONS } from './rest/unserved.js';
 
@@ -28,6 +29,7 @@ interface Streak {
 
 /** Tells a client that throws from a cluster that does not serve. */
 export class ClientErrorTracker {
+  readonly textReads = new TextReadTracker();
   private readonly streaks: Streak[] = [];
   private open: Streak | undefined;
   private otherUs: Micros = -1;
@@ -35,6 +37,7 @@ export class ClientErrorTracker {
   private finalUs: Micros = Infinity;
 
   observe(event: RunEvent): void {
+    this.textReads.observe(event);
     if (event.kind === 'phase' && event.phase === 'final') this.finalUs = event.timeUs;
     if (event.kind === 'ok' && this.open) this.open.servedUs = event.timeUs;
     if (event.kind !== 'fail' && event.kind !== 'info') return;

@@ -43,6 +43,7 @@ export const MARK_REASONS = [
   'of-client',
   'client-failed',
   'client-threw',
+  'unparsed-reads',
   'known',
   'after-known',
   'heavy-load',

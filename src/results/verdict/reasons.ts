@@ -141,6 +141,11 @@ export const EXCUSE_RULES: Readonly<Record<MarkReason, ExcuseRule>> = {
     because: "the client's own code kept throwing exceptions",
     covers: ({ anomaly }, { clientErrors }) => clientErrors?.behind(anomaly) ?? false,
   },
+  'unparsed-reads': {
+    effect: 'inconclusive',
+    because: 'the clients wrote numbers, but every read returned text',
+    covers: ({ anomaly }, { clientErrors }) => clientErrors?.textReads.behind(anomaly) ?? false,
+  },
   known: {
     effect: 'excused',
     because: 'it is listed as a known failure',

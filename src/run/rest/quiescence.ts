@@ -80,6 +80,7 @@ export function whyNoQuiescence(run: RunContext, checks: CheckResult[]): string 
   const found = checks.flatMap(({ anomalies }) => anomalies);
   if (found.length > 0 && found.every((each) => run.liveness.clientErrors.behind(each)))
     return 'the client kept throwing';
+  if (found.some((each) => run.liveness.clientErrors.textReads.behind(each))) return 'every read returned text';
   if (run.plugins.hasThrownIn('status')) return 'the adapter threw in `status`';
   if (verdict === 'invalid' && (needsOnlyVerdict || !isOnlySlow({ verdict, checks })))
     return 'the run was invalid already';
