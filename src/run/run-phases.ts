@@ -115,6 +115,7 @@ export class RunPhases implements PhaseDriver {
       run.recorder.endFormerHash(clock.nowUs());
       await load.performAnywhere(refused, cluster.nodes, retries);
     }
+    while (!isStuck && testbed.isRestarting) await sleep(clock, POLL_US);
     testbed.stop();
 
     run.enter('end');

@@ -1,4 +1,5 @@
 import type { Cluster } from '../backends/cluster.js';
+import { STABLE_UPTIME_US } from '../backends/start-and-volumes/restarts.js';
 import { isAnsweredByProgram } from '../core/contracts/adapter/program-answers.js';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -43,6 +44,8 @@ export class Testbed {
   /** Undefined before the load, and unless the run restarts crashed nodes. */
   restarts: CrashRestarts | undefined;
   isOver = false;
+  /** When a node last exited and was restarted by its policy, after the set-up. */
+  private lastRestartUs: Micros = Number.NEGATIVE_INFINITY;
 
   constructor(
     readonly run: RunContext,
@@ -80,7 +83,13 @@ export class Testbed {
         hooks.emit('onFault', event);
       },
     });
-    hooks.add({ calmFromUs: () => this.injector.calmFromUs });
+    hooks.add({
+      calmFromUs: () => this.injector.calmFromUs,
+      onEvent: (event) => {
+        const isRestart = event.kind === 'note' && event.excuse === 'restarted';
+        if (isRestart && run.loadStartUs !== undefined) this.lastRestartUs = event.timeUs;
+      },
+    });
     run.progress.testbed = this;
   }
 
@@ -90,6 +99,11 @@ export class Testbed {
   elapsedUs(): Micros {
     const nowUs = this.clock.nowUs();
     return nowUs - (this.run.loadStartUs ?? nowUs);
+  }
+
+  /** The run must not end on a node that may give up again and again. It will stay up, or crash. */
+  get isRestarting(): boolean {
+    return this.clock.nowUs() < this.lastRestartUs + STABLE_UPTIME_US;
   }
 
   /** When the load reaches its time limit. */

@@ -26,8 +26,6 @@ export class CommandCounter implements LoadEvidence {
   private readonly timeline = new Timeline();
   /** What the run could not do, in sentences. */
   readonly omissions: string[] = [];
-  /** When a node last gave up and was restarted, after the set-up. */
-  lastRestartUs: Micros = Number.NEGATIVE_INFINITY;
   private own: OwnWorkloadEvidence | undefined;
   private hasAssertions = false;
 
@@ -52,8 +50,6 @@ export class CommandCounter implements LoadEvidence {
 
   observe(event: RunEvent): void {
     this.hasAssertions ||= event.kind === 'assertion';
-    if (event.kind === 'note' && event.excuse === 'restarted') this.lastRestartUs = event.timeUs;
-    if (event.kind === 'phase' && event.phase === 'load') this.lastRestartUs = Number.NEGATIVE_INFINITY;
     this.own?.observe(event);
     if (event.kind === 'fault') this.timeline.observe(event);
     else if (!('process' in event) || event.f !== TEST_COMMAND_F) return;

@@ -1,6 +1,5 @@
 import { notifyHealedCommand } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
-import { STABLE_UPTIME_US } from '../../backends/start-and-volumes/restarts.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
@@ -138,7 +137,7 @@ export class CommandPhases implements PhaseDriver {
     const allowed = () => wanted.find(({ role }) => role === 'eventually_' || load.isWhole);
     if (allowed()?.role === 'eventually_') load.killAll(`was killed for ${allowed()?.name}`);
     else await load.untilIdle(timeoutUs);
-    while (this.isRestarting()) await sleep(clock, POLL_US);
+    while (this.testbed.isRestarting) await sleep(clock, POLL_US);
 
     run.enter('final');
     const closing = allowed();
@@ -164,7 +163,7 @@ export class CommandPhases implements PhaseDriver {
     await Promise.all([testbed.restarts?.stop(), periods.end()]);
     run.enter('recovery');
     await sleep(clock, usFromMs(run.plan.options.recoveryMs));
-    while (this.isRestarting()) await sleep(clock, POLL_US);
+    while (this.testbed.isRestarting) await sleep(clock, POLL_US);
     run.enter('end');
   }
 
@@ -221,11 +220,6 @@ export class CommandPhases implements PhaseDriver {
     if (event.phase !== 'heal' || !harmsCommands(event.fault)) return;
     for (const node of nodesOf(event.fault)) this.load.afterHeal(event.fault, node);
     for (const node of nodesOf(event.fault)) if (this.former.machines.has(node)) void this.former.repeatOn(node);
-  }
-
-  /** The run must not end on a node that may give up again and again. It will stay up, or crash. */
-  private isRestarting(): boolean {
-    return this.clock.nowUs() < this.counter.lastRestartUs + STABLE_UPTIME_US;
   }
 
   private isUnfit(machine: MachineId): boolean {

@@ -399,6 +399,22 @@ const CORRECTIONS: readonly Correction[] = [
     what: "when a step in Raft's words gives up, and whether a script that stalls makes its run unknown",
     affects: ({ options }) => options.nemeses.some(({ name }) => name === RAFT_STEPS),
   },
+  {
+    revision: 35,
+    what: 'how long a run waits for a node that its restart policy has restarted',
+    affects: ({ checks }) => checks.some(({ marked = [] }) => marked.some(({ reason }) => reason === 'restarted')),
+  },
+  {
+    revision: 35,
+    what: 'whether `lineClient` reuses connections after an answer with a leftover line',
+    affects: ({ options, facts }) => isUsersSystem(options) && isHashOfGuests(facts.programHash),
+  },
+  {
+    revision: 35,
+    what: 'how a run ends if a node outgrows its memory',
+    affects: ({ checks }) =>
+      checks.some(({ anomalies = [] }) => anomalies.some(({ title }) => title.includes('outgrew its'))),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
