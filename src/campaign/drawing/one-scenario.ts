@@ -57,11 +57,23 @@ export async function drawNamedScenario(
   await planRun(drawer.target.plain(seed), catalogue);
   const run = await drawWhole(scenario, drawer, seed);
   if (run) return requiringScripts(withinDefaults(run, drawer.target.system));
+  const other = await otherBackendFor(scenario, drawer, seed);
   throw new AssayError(
     'unsupported',
     `${givenOptions.system} in ${drawer.target.backend} cannot play the scenario "${scenario.name}": ${await obstacleTo(scenario, drawer)}`,
-    'Choose another scenario, backend or number of nodes. `assay list nemeses` shows what each backend supports.',
+    other === undefined
+      ? 'Choose another scenario or number of nodes. `assay list nemeses` shows what each backend supports.'
+      : `Pass --backend ${other}, which can do this with ${givenOptions.system}.`,
   );
+}
+
+async function otherBackendFor(scenario: Scenario, { target }: RunDrawer, seed: number): Promise<string | undefined> {
+  const { givenOptions, catalogue } = target;
+  const plays = async (backend: string): Promise<boolean> =>
+    (await drawWhole(scenario, new RunDrawer({ ...givenOptions, backend }, catalogue, [scenario]), seed)) !== undefined;
+  for (const backend of catalogue.backends.keys())
+    if (backend !== target.backend && (await plays(backend).catch(() => false))) return backend;
+  return undefined;
 }
 
 /** Nothing has measured the cluster, so only its adapter can say that it needs less load or more patience. */
