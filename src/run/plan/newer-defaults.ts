@@ -24,9 +24,9 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
       'a partition cannot break connections early while linux-tcp is turned off',
       'Leave out one of the two options.',
     );
-  // The schedule may come from a run on real machines, which has no such option.
+  // The schedule may be written by hand, or come from a run on real machines, and so lack these options.
   const all = {
-    ...(schedule?.shows?.checker === ASSERTIONS_CHECK && { assertions: true }),
+    ...(schedule && (!schedule.shows || schedule.shows.checker === ASSERTIONS_CHECK) && { assertions: true }),
     ...(schedule && breaks && { linuxTcp: true }),
     ...options,
   };

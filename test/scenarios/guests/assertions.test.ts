@@ -108,8 +108,14 @@ describe("a guest's own assertions", () => {
     expect(findingsOf(checks).map(failureIn)).toEqual([failure('x')]);
   });
 
-  it('are named as not judged in a schedule that does not ask for them', async () => {
-    const { check } = await runOf({ AT_START: `report('Always', false, 'small')` }, { schedule: { faults: [] } });
+  it('are read in a schedule that was written by hand', async () => {
+    const { failures } = await runOf({ AT_START: `report('Always', false, 'small')` }, { schedule: { faults: [] } });
+    expect(failures).toEqual([failure('small')]);
+  });
+
+  it('are named as not judged in an older schedule of another failure, which may need its events', async () => {
+    const schedule = { faults: [], shows: { checker: 'crashes', rule: 'panic' } };
+    const { check } = await runOf({ AT_START: `report('Always', false, 'small')` }, { schedule });
     expect(check).toMatchObject({ caveat: 'not-judged', summary: expect.stringContaining('"assertions": true') });
   });
 

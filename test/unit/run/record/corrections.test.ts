@@ -85,9 +85,13 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
   for (const options of [{}, { schedule: { faults: [] } }]) expect(revisionOfSchedule(options)).toBe(REVISION);
 });
 
-it('a schedule lacks the switches that it does not name, but has two of them until it shows a failure', () => {
+it('a schedule lacks the switches that it does not name, but has three of them until it shows a failure', () => {
   const namesIn = (options: RunOptions) => SWITCHES.filter((name) => runHas(withNewerDefaults(options, true), name));
   expect(namesIn(stored('kill').options)).toEqual(SWITCHES);
-  expect(namesIn({ ...scheduled(), schedule: { faults: [] } })).toEqual(['judgesChanges', 'pacesFinalReads']);
+  expect(namesIn({ ...scheduled(), schedule: { faults: [] } })).toEqual([
+    'judgesChanges',
+    'pacesFinalReads',
+    'assertions',
+  ]);
   for (const name of SWITCHES) expect(namesIn({ ...scheduled(REVISION), [name]: true })).toEqual([name]);
 });
