@@ -23,3 +23,11 @@ it('a hunt that is killed has stored the violation that it printed', async () =>
   expect({ verdict, rule: failures?.[0].rule }).toEqual({ verdict: 'invalid', rule: 'stale-read' });
   expect(existsSync(join(results, failures[0].smallest.runId, 'report.html'))).toBe(true);
 });
+
+it('and enters it into its folder of bugs when it is resumed', async () => {
+  const folder = temporaryFolder();
+  await killedAtFirstFind(folder, ['--bugs', 'bugs']);
+  const { exitCode } = await assay(folder, 'hunt raft --resume latest --runs 1 --jobs 1'.split(' '));
+  expect(exitCode).toBe(1);
+  expect(readdirSync(join(folder, 'bugs'))).toContainEqual(expect.stringMatching(/^stale-read/));
+});

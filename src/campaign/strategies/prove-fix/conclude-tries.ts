@@ -148,7 +148,10 @@ function describeGone(tried: TriedFailure, after: MeasuredFailureRate): string {
   const tenth = knowsFailureRate(tried) ? ` ${describeTenthOfRate(passes, forTenth)}` : '';
   const isShort = knowsFailureRate(tried) && passes < forTenth;
   const further = isShort && !tried.isSettled ? ' To make them, continue with --resume.' : '';
-  return `${isShort ? 'no longer occurs at its old rate' : 'is gone'}. ${evidence} ${describeRateBound(passes)}${tenth}${further} ${describeBefore(tried)}`;
+  const ofKnownRate = isShort ? 'no longer occurs at its old rate' : 'is gone';
+  // The failure may always have been rarer than a rate that Assay only assumes.
+  const result = knowsFailureRate(tried) ? ofKnownRate : 'does not occur at the assumed rate';
+  return `${result}. ${evidence} ${describeRateBound(passes)}${tenth}${further} ${describeBefore(tried)}`;
 }
 
 function describeUndecided(tried: TriedFailure, after: MeasuredFailureRate): string {
