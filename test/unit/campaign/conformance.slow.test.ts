@@ -182,7 +182,7 @@ describe("a server's hunt", () => {
     expect(played.toSorted()).toEqual(namesWith(record, 'passed').toSorted());
     expect(namesWith(record, 'unplayed')).toEqual([]);
     const kinds = made.map((run) => (casesIn(run).includes(LOT) ? 'l' : casesIn(run).length > 0 ? 'c' : '-'));
-    expect(kinds.join('')).toMatch(/^--c+(-+l)+-*$/);
+    expect(kinds.join('')).toMatch(/^---c+(-+l)+-*$/);
     const sizes = made.filter((run) => casesIn(run).includes(LOT)).map(({ nodes }) => nodes);
     expect(sizes.slice(0, 2)).toEqual([3, 5]);
     // Until their work is measured, the sources' episodes count at their declared costs.
@@ -227,7 +227,7 @@ describe("a server's hunt", () => {
     it('lets them wait for their allowance, gives no second try before all first ones, and draws the same other runs', async () => {
       // Results teach only 36 turns later.
       const [one, many] = [await hunted(ETCD, { runs: 52 }, costly), await hunted(ETCD, { runs: 54 }, costly, 8)];
-      expect(one.made.map((run) => (isOfSuite(run) ? 'c' : '-')).join('')).toMatch(/^--c(-{1,3}c)+-*$/);
+      expect(one.made.map((run) => (isOfSuite(run) ? 'c' : '-')).join('')).toMatch(/^---c{1,2}(-{1,3}c)+-*$/);
       expect(namesWith(one.record, 'unplayed')).toEqual([]);
       expect(one.played.slice(0, -1).toSorted()).toEqual([FIRST.name, ...namesWith(one.record, 'passed')].toSorted());
       expect(one.played.at(-1)).toBe(FIRST.name);
@@ -274,7 +274,7 @@ describe("a server's hunt", () => {
   });
 
   it('earns no tick with --without conformance, and still plays the lot', async () => {
-    const { record, made, played } = await hunted({ ...ETCD, without: ['conformance'] }, { runs: 10 });
+    const { record, made, played } = await hunted({ ...ETCD, without: ['conformance'] }, { runs: 14 });
     expect(played).toEqual([]);
     expect(made.flatMap(casesIn)).toContain(LOT);
     expect(partly(record).toSorted()).toEqual(CHECKED.map(({ name }) => name).toSorted());
@@ -332,7 +332,7 @@ describe("a server's hunt", () => {
 });
 
 describe.each([
-  ['a server', ETCD, 3, 16],
+  ['a server', ETCD, 4, 16],
   ['the reference', RAFT, 14, 32],
 ])('the suite of %s', (_, options, few, enough) => {
   it('goes on in a resumed hunt', async () => {
@@ -375,7 +375,7 @@ describe('nights', () => {
       const catalogue = serversOf(build);
       return hunted({ ...ETCD, seed }, { runs, catalogue, bugs: await openBugFolder(path, { name: ETCD.system }) });
     };
-    const first = await night(1, 3, 'one');
+    const first = await night(1, 4, 'one');
     const second = await night(2, 16, 'one');
     expect(second.played.toSorted()).toEqual(namesWith(first.record, 'unplayed').toSorted());
     expect(describeSuite(second.record.conformance)).toContain(`(${first.played.length} on earlier nights)`);

@@ -181,7 +181,7 @@ describe('the line about standard scenarios that never ran', () => {
 
   it.each([
     [SERVER, 2],
-    [REFERENCE, 11],
+    [REFERENCE, 12],
   ])('is absent if their faults had no effect, because no budget would help', async (pace, runs) => {
     const { record } = await hunted(pace, { runs }, 'delay');
     expect(record.hunt?.classics?.unplayed).toContain('late messages');
@@ -195,7 +195,7 @@ describe('the line about standard scenarios that never ran', () => {
     const folders = shards.map(({ folder }) => folder);
     const { record } = await mergeShards(folders, (await smallEnvironment()).store);
     expect(describeUnplayedScenarios(record)).toBe(
-      '7 of 11 standard scenarios never ran. All of them need about --budget 1m.',
+      '8 of 12 standard scenarios never ran. All of them need about --budget 1m.',
     );
   });
 
