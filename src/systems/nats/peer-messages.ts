@@ -77,7 +77,9 @@ class RaftGroups {
     if (kind === 'AE') {
       const append = appendOf(payload);
       const { replier } = expect('acknowledgements', name, append.term);
-      return [{ group: name, voters: this.votersAfter(name, append), raft: newEntries(append, replier) }];
+      const sent = { group: name, voters: this.votersAfter(name, append), raft: newEntries(append, replier) };
+      // Unlike Raft's TimeoutNow, a transfer may be stored and acknowledged as an entry.
+      return sent.raft.type === 'TimeoutNow' ? [sent, { ...sent, raft: { type: 'Other', term: append.term } }] : [sent];
     }
     // Followers forward proposals on the other subjects.
     if (kind !== 'R' && kind !== 'CR' && kind !== 'CP') return [];

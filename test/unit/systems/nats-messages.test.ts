@@ -154,10 +154,10 @@ describe('the Raft of NATS', () => {
 
   it('takes neither a transfer nor the state of a growing stream for an entry', () => {
     const { n1, n2 } = cluster();
-    const typeOf = (entry: Entry) => n1('$NRG.AE.g $NRG.R.a', append(3, [entry]))[0]?.raft.type;
-    expect(typeOf([6, Buffer.from('state')])).toBe('InstallSnapshot');
+    const typeOf = (entry: Entry) => n1('$NRG.AE.g $NRG.R.a', append(3, [entry])).map(({ raft }) => raft.type);
+    expect(typeOf([6, Buffer.from('state')])).toEqual(['InstallSnapshot']);
     n2('$NRG.R.a', answer(3, 10, 1));
-    expect([typeOf([5, idOf('n2')]), typeOf([5, idOf('n3')])]).toEqual(['TimeoutNow', 'Other']);
+    expect([typeOf([5, idOf('n2')]), typeOf([5, idOf('n3')])]).toEqual([['TimeoutNow', 'Other'], ['Other']]);
   });
 
   it('is read on a route of one account and behind headers, and other subjects are skipped', () => {
