@@ -1,3 +1,4 @@
+import { hideSecrets } from '../secrets/hide-secrets.js';
 import { messageType } from './message-type.js';
 
 // A guest has no trace, so its behaviour shows only in its messages, its log and its disk operations. These functions
@@ -32,7 +33,11 @@ export function withoutRandomByteTypes(signs: readonly string[]): string[] {
 
 /** The first words of the line, without those that have a digit: times, terms, names of nodes, hashes. */
 export function logLineTemplate(line: string, mostWords: number = MOST_WORDS): string {
-  const words = line.slice(0, 300).match(/[\p{L}\d_]+/gu) ?? [];
+  // Templates are stored, as coverage and as the names of crashes.
+  const words =
+    hideSecrets(line.slice(0, 1000))
+      .slice(0, 300)
+      .match(/[\p{L}\d_]+/gu) ?? [];
   return words
     .filter((word) => !/\d/.test(word))
     .slice(0, mostWords)

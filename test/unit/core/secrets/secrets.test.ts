@@ -1,6 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the variables of a shell
+
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { logLineTemplate } from '../../../../src/core/history/signs.js';
 import {
   hideSecrets,
   hideSecretsIn,
@@ -85,6 +87,10 @@ describe('a text', () => {
   it('loses a remembered secret without its name, but no common word', () => {
     rememberSecrets(['made+up+2', 'postgres']);
     expect(hideSecrets('postgres got made+up+2')).toBe('postgres got ***');
+  });
+
+  it('loses its secrets in the template that a hunt stores of it', () => {
+    expect(logLineTemplate('joined with password=madeup at 17')).toBe('joined with password at');
   });
 
   it('loses a key that spans lines of a log, and keeps its lines', () => {
