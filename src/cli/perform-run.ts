@@ -33,14 +33,15 @@ export async function performUntilConclusive(
   catalogue: Catalogue,
   store: ResultsStore,
   session: Session,
+  shorter?: RunRecord,
 ): Promise<void> {
   const record = await runWithProgress(options, { catalogue, store }, session);
-  const longer = longerRun(options, record);
+  const longer = longerRun(options, record, shorter);
   if (longer) {
     const time = formatDuration(usFromMs(longer.timeLimitMs));
     session.note(`Run ${record.id} found no violation, but tested too little. ${unknownReasonOf(record)?.summary}`);
     session.note(`Running again with a time limit of ${time}.`);
-    return performUntilConclusive(longer, catalogue, store, session);
+    return performUntilConclusive(longer, catalogue, store, session, record);
   }
   printVerdict(record, { catalogue, store }, session);
   session.printJson(record);

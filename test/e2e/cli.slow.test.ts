@@ -17,6 +17,16 @@ async function recordedRun(folder: string, ...flags: string[]) {
 const validRun = sharedAssay(['run', 'raft', ...SHORT, '--json']);
 
 describe('assay run', () => {
+  it('goes on past 80 s while a low rate gains operations under faults, but not for a fault that never comes', async () => {
+    const slow = 'run raft --nodes 3 --rate 0.2 --time-limit 80s --seed 1 --json --nemesis'.split(' ');
+    const gaining = await quickAssay(temporaryFolder(), [...slow, 'pause:interval=10s,duration=4s']);
+    expect(gaining.stderr).toMatch(/while a fault was active.*\nRunning again/);
+    expect(gaining.exitCode).toBe(0);
+
+    const idle = await quickAssay(temporaryFolder(), [...slow, 'pause:interval=10h']);
+    expect([idle.exitCode, JSON.parse(idle.stdout).options.timeLimitMs]).toEqual([2, 80_000]);
+  });
+
   it('prints one JSON document with --json, and everything else on stderr', async () => {
     const { stdout, stderr } = await validRun();
     const record = runRecordSchema.parse(JSON.parse(stdout));

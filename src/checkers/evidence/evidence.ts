@@ -96,7 +96,8 @@ const LEAST_SHARE = 0.05;
  */
 const MANY_DROPPED = { least: 100, times: 20 } as const;
 
-const LEAST_DURING_FAULTS = 10;
+/** How many operations must succeed while a fault is active. */
+export const LEAST_DURING_FAULTS = 10;
 
 /** With episodes, the share of injections that a probe may fail to confirm. */
 const MOST_MISSED = 0.1;
