@@ -35,6 +35,9 @@ describe.skipIf(await lacksDocker())('assay new system --compose', () => {
     expect((await execa(process.execPath, [tsc, ...flags, ...files], { cwd: folder, reject: false })).stdout).toBe('');
     expect(readFileSync(join(folder, written[0]), 'utf8')).toContain('peerPorts: [8001]');
 
+    const unset = await assay(folder, ['run', 'mine', '--backend', 'docker']);
+    expect(unset.stderr).toContain('needs a value for BASE');
+    writeFileSync(join(folder, 'composed/.env'), `BASE=${tag}`);
     const args = ['mine', '--nemesis', 'none', '--time-limit', '2'];
     const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
     expect(verdict, narrative.join(' ')).toBe('valid');

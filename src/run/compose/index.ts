@@ -42,7 +42,7 @@ export function readCompose(
   );
   const [file] = project.files;
   const setVariables = 'in your shell, or in the file .env beside the compose file';
-  const unset = needs.filter((name) => project.variables.unset.has(name));
+  const unset = needs.filter((name) => project.variables.unset.has(name) || project.variables.absent.has(name));
   if (unset.length > 0)
     throw new AssayError('bad-file', `${file} needs a value for ${enumerated(unset)}`, `Set it ${setVariables}.`);
   const required = <Value>(service: string, what: string, value: Value | undefined): Value => {

@@ -7,6 +7,8 @@ export interface Variables {
   onUnset(name: string): void;
   /** Called for a variable that has a value, and no default in this place. */
   onNeeded?(name: string): void;
+  /** Called for a variable that a service or a build lists without a value. */
+  onInherited?(name: string, value: string | undefined): void;
   /** Called with each text that depends on a variable, after the replacement. */
   onFilled?(text: string): void;
   /** Called with anything else that may have been read differently than the user means it. */

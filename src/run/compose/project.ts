@@ -31,6 +31,8 @@ export interface Project {
   readonly variables: {
     /** The names of those without a value. */
     readonly unset: ReadonlySet<string>;
+    /** The names of those that a service would inherit, if they had a value. */
+    readonly absent: ReadonlySet<string>;
     /** The names of those whose value came from the shell. */
     readonly ofShell: ReadonlySet<string>;
     /** The names of those that have a value, and are used without a default. */
@@ -82,6 +84,7 @@ function fileSchema(folder: string) {
 export function readProject(places: readonly string[], shell: Shell): Project {
   const variables = {
     unset: new Set<string>(),
+    absent: new Set<string>(),
     ofShell: new Set<string>(),
     needed: new Set<string>(),
     filled: new Set<string>(),
@@ -96,6 +99,10 @@ export function readProject(places: readonly string[], shell: Shell): Project {
     onUnset: (name) => void variables.unset.add(name),
     onNeeded: (name) => void (name === 'PWD' || name === PROJECT_NAME || variables.needed.add(name)),
     onFilled: (text) => void variables.filled.add(text),
+    onInherited(name, value) {
+      variables[value === undefined ? 'absent' : 'needed'].add(name);
+      if (value !== undefined) variables.filled.add(`${name}=${value}`);
+    },
     onWarning: (text) => void warnings.add(text),
   });
   const { files, envFiles } = projectFiles(places, ofShell(resolve(places[0] ?? '')));
@@ -204,7 +211,7 @@ class Reader {
       Object.fromEntries(
         Object.entries(values).flatMap(([key, given]) => {
           const value = given ?? variables.get(key);
-          if (given === null && value !== undefined) variables.onFilled?.(`${key}=${value}`);
+          if (given === null) variables.onInherited?.(key, value);
           return value === undefined ? [] : [[key, value]];
         }),
       );

@@ -494,6 +494,7 @@ secrets: { seal: { environment: SEAL } }`,
     const { source, folder, load } = await generated();
     expect(source).not.toContain('made-up');
     expect(source).toContain("PLAIN: 'visible'");
+    expect(source).toContain("needs: ['FLAGS', 'INHERITED', 'OF_SHELL', 'WORD']");
     writeFileSync(join(folder, '.env'), 'FLAGS=--b c\nWORD=later\nSEAL=wax\nTAG=8');
     const { image } = nodeTraitsOf(await load());
     expect(image).toMatchObject({
