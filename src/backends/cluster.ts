@@ -203,6 +203,11 @@ export interface Cluster extends AsyncDisposable {
    * that a node waited for a CPU core since the last call. Only real-time backends have it.
    */
   lagUs?(): Micros;
+  /**
+   * How many packets with data the nodes have sent to companions since the first call, or undefined if the kernel
+   * cannot count them. Only a backend that cannot call `onAnswer` has it.
+   */
+  countAnswers?(): Promise<number | undefined>;
   readonly faults: Faults;
   /**
    * Lets a node exit in order, because the caller is about to remove it without a fault. The result ends that, and

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execaSync } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
+import { ensureImage } from '../../src/backends/docker/containers/images.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { copyPrograms } from '../support/copy-programs.js';
@@ -148,11 +149,47 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     expect(stdout).toMatch(/Next: npx --no assay hunt compose --compose \S+compose\.yml/);
   });
 
-  it('names `assay new system` if the images have no test commands, and the client idles', async () => {
-    const folder = project();
-    writeFileSync(join(folder, 'bare.yml'), 'services: { client: { volumes: !reset [] } }');
-    const { stdout, exitCode } = await quickAssay(folder, ['run', '--compose', 'compose.yml,bare.yml', ...KILL]);
-    expect(stdout.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
-    expect(exitCode).toBe(2);
+  it.each(['sim', 'docker'])(
+    'names `assay new system` if the images have no test commands, and the client idles: %s',
+    async (backend) => {
+      const folder = project();
+      writeFileSync(join(folder, 'bare.yml'), 'services: { client: { volumes: !reset [] } }');
+      const { stdout, stderr, exitCode } = await quickAssay(folder, [
+        'run',
+        '--compose',
+        'compose.yml,bare.yml',
+        '--backend',
+        backend,
+        ...(backend === 'docker' ? ['--time-limit', '2s', '--recovery', '1s'] : []),
+        ...KILL,
+      ]);
+      expect(stdout.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
+      expect(stdout + stderr).not.toContain('Running again');
+      expect(exitCode).toBe(2);
+    },
+  );
+
+  it.each([
+    ['goes on', 'while :; do ask; sleep 0.1; done', 'valid'],
+    ['ends before the first fault', 'until ask; do sleep 0.1; done; sleep 1000', 'unknown'],
+  ])('sees in Docker whether a workload without assertions runs: it %s', async (_, workload, verdict) => {
+    const folder = temporaryFolder();
+    const { tag: image } = await ensureImage(new Engine(), 'tools', () => undefined);
+    const client = [
+      `echo '{"antithesis_setup":{"status":"complete"}}' >> $$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`,
+      // Assay starts to count after the set-up.
+      'sleep 3',
+      'ask() { (read line < /dev/tcp/store/8080) 2>/dev/null; }',
+      workload,
+    ];
+    const server = "require('net').createServer((peer) => peer.on('error', () => {}).end('hi\\n')).listen(8080)";
+    const services = {
+      store: { image, command: ['node', '-e', server], expose: [8080] },
+      client: { image, command: ['bash', '-c', client.join('\n')] },
+    };
+    writeFileSync(join(folder, 'compose.yml'), JSON.stringify({ services }));
+    const pause = ['--nemesis', 'pause:target=all,interval=0.2s,duration=0.2s', '--seed', '1', '--once'];
+    const { record } = await run(folder, ['--backend', 'docker', '--time-limit', '3s', '--recovery', '1s', ...pause]);
+    expect(record.verdict, record.narrative.join(' ')).toBe(verdict);
   });
 });

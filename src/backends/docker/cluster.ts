@@ -31,6 +31,7 @@ import { startInOrder } from '../start-and-volumes/start-order.js';
 import { withTimeLimit } from '../time-limit.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
+import { countAnswers } from './answer-counter.js';
 import { NodeCapture } from './capture/node-capture.js';
 import { PeerCapture } from './capture/peer-capture.js';
 import { DockerCompanion } from './companion.js';
@@ -280,6 +281,14 @@ export class DockerCluster implements Cluster {
     // machine would have flushed it long before a power loss.
     await Promise.all([...containers.values()].map((node) => node.syncOwnDisk()));
     if (this.options.onLog) await Promise.all([...containers.values()].map((node) => this.noteFirstLine(node)));
+  }
+
+  countAnswers(): Promise<number | undefined> {
+    const { containers, companions } = this.parts;
+    return countAnswers(
+      [...containers.values()],
+      companions.map(({ container }) => container),
+    );
   }
 
   /** All are created before one starts. Otherwise the engine would fill a volume from an image after a job has run. */

@@ -28,6 +28,8 @@ export const HARNESS_RESTART_NEMESIS = 'second start';
 export interface LoadEvidence {
   observe(event: RunEvent): void;
   unknownReasons(hasNemeses: boolean): string[];
+  /** What a longer run would lack too. */
+  readonly lastingLack?: string | undefined;
   /** What was done, without a full stop. */
   describe(): string;
   readonly warnings: readonly string[];
@@ -303,7 +305,7 @@ class EvidenceChecker implements Checker {
   private lastingLack(): string | undefined {
     const { ok, fail, info, leaders } = this.counts;
     const { minOk, wereBusy } = this.demand();
-    if (this.options.load) return undefined;
+    if (this.options.load) return this.options.load.lastingLack;
     if (ok === 0 && fail + info > 0) return 'a successful operation';
     if (ok < minOk && wereBusy) return 'clients that keep up with the rate';
     return this.options.expectLeaderChange && !leaders.known ? `a reported ${this.words.leader}` : undefined;

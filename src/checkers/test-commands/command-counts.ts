@@ -5,7 +5,7 @@ import { enumerated, grouped } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
 import type { LoadEvidence } from '../evidence/evidence.js';
-import { OwnWorkloadEvidence } from './own-workload.js';
+import { type AnswerSight, OwnWorkloadEvidence } from './own-workload.js';
 
 /** What became of one command, in a run or in a campaign. */
 interface CommandCount {
@@ -33,9 +33,13 @@ export class CommandCounter implements LoadEvidence {
     return this.own?.warnings(this.hasAssertions) ?? this.omissions;
   }
 
+  get lastingLack(): string | undefined {
+    return this.own?.isIdle ? 'a workload' : undefined;
+  }
+
   /** Call it after the set-up, if the machines have no commands. */
-  expectOwnWorkload(seesAnswers: boolean, companions: readonly string[]): OwnWorkloadEvidence {
-    this.own = new OwnWorkloadEvidence(seesAnswers, companions);
+  expectOwnWorkload(sight: AnswerSight, companions: readonly string[]): OwnWorkloadEvidence {
+    this.own = new OwnWorkloadEvidence(sight, companions);
     return this.own;
   }
 

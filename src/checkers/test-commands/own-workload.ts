@@ -3,6 +3,8 @@ import { count } from '../../core/kernel/count.js';
 
 export const OWN_WORKLOAD_LABEL = "the machines' own commands";
 
+export type AnswerSight = 'each' | 'some' | 'none';
+
 /** The evidence of a run without test commands. Assay sees no operations there, only signs that a workload runs. */
 export class OwnWorkloadEvidence {
   private answers = 0;
@@ -11,15 +13,22 @@ export class OwnWorkloadEvidence {
   private hasSign = false;
   private hasSignSinceFault = false;
 
-  /** @param seesAnswers whether {@link answered} is called */
+  /** @param sight whether {@link answered} is called for each answer, once for many, or never */
   constructor(
-    private readonly seesAnswers: boolean,
+    private readonly sight: AnswerSight,
     private readonly companions: readonly string[],
   ) {}
 
   /** Whether the first answer is still to be seen. */
   get isAwaited(): boolean {
-    return this.seesAnswers && this.answers === 0;
+    if (this.sight === 'each') return this.answers === 0;
+    // Real time is not worth a wait once there is another sign.
+    return this.sight === 'some' && this.companions.length > 0 && !this.hasSign;
+  }
+
+  /** Whether the whole run had no sign, although it has waited for one. */
+  get isIdle(): boolean {
+    return this.sight !== 'none' && !this.hasSign;
   }
 
   /** Call it when a node writes to a companion. */
@@ -37,7 +46,7 @@ export class OwnWorkloadEvidence {
   }
 
   unknownReasons(): string[] {
-    if (!this.seesAnswers || this.isSeen) return [];
+    if (this.sight === 'none' || this.isSeen) return [];
     return [
       `there are no test commands, and no sign of a workload ${this.hasFaultBegun ? 'between the first fault and the last heal' : 'after the set-up'}: no node answered an auxiliary ` +
         'machine, and no auxiliary machine reached a new assertion. Keep the workload running and out of ' +
@@ -48,13 +57,13 @@ export class OwnWorkloadEvidence {
   warnings(hasAssertions: boolean): string[] {
     if (!hasAssertions)
       return ['There are no test commands, and no assertion came true, so only crashes were checked.'];
-    return this.seesAnswers || this.isSeen
+    return this.sight !== 'none' || this.isSeen
       ? []
-      : ['There are no test commands, and outside the simulator Assay cannot see whether a workload runs.'];
+      : ['There are no test commands, and without iptables Assay cannot see whether a workload runs.'];
   }
 
   describe(): string {
-    return `${OWN_WORKLOAD_LABEL} as the workload${this.seesAnswers ? `, with ${count(this.answers, 'answer')} from nodes` : ''}`;
+    return `${OWN_WORKLOAD_LABEL} as the workload${this.sight === 'each' ? `, with ${count(this.answers, 'answer')} from nodes` : ''}`;
   }
 
   private get isSeen(): boolean {

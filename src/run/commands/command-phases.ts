@@ -15,6 +15,7 @@ import { untilTcpResumes } from '../faults/tcp-waits.js';
 import type { EarlyFeatures } from '../features/features.js';
 import type { RunContext } from '../run-context.js';
 import { type PhaseDriver, Testbed } from '../testbed.js';
+import { AnswerPoller } from './answer-poller.js';
 import { CommandLoad, harmsCommands, POLL_US } from './command-load.js';
 import { CommandLog } from './command-log.js';
 import { DriverScheduler } from './drivers.js';
@@ -27,6 +28,8 @@ import { findCommands, programRunnerOf, settingsOf } from './templates.js';
 import type { CommandOptions } from './workload.js';
 
 const FIRST_ANSWER_US = 30_000_000;
+/** Each count of real answers starts a program for each companion. */
+const COUNT_INTERVAL_US = 500_000;
 
 /**
  * Takes a cluster through a run of test commands: `setup` (the set-up's event and `first_`), `load` (drivers and faults),
@@ -151,16 +154,21 @@ export class CommandPhases implements PhaseDriver {
   /** The machines' own commands are the load, and go on through all phases. */
   private async runOwnWorkload(): Promise<void> {
     const { run, testbed, clock, periods, counter } = this;
-    const evidence = counter.expectOwnWorkload(run.plan.traits.virtualTime, testbed.cluster.programs?.companions ?? []);
-    run.hooks.add({ onAnswer: () => evidence.answered() });
+    const answers = testbed.cluster.countAnswers && (await AnswerPoller.start(testbed.cluster));
+    const sight = run.plan.traits.virtualTime ? 'each' : answers ? 'some' : 'none';
+    const evidence = counter.expectOwnWorkload(sight, testbed.cluster.programs?.companions ?? []);
+    run.hooks.add({ onAnswer: () => evidence.answered(), onFaultBegun: () => answers?.faultBegun() });
     // A server may have sent the set-up's event while the workload still sleeps.
-    for (const untilUs = clock.nowUs() + FIRST_ANSWER_US; evidence.isAwaited && clock.nowUs() < untilUs; )
-      await sleep(clock, POLL_US);
+    for (const untilUs = clock.nowUs() + FIRST_ANSWER_US; evidence.isAwaited && clock.nowUs() < untilUs; ) {
+      await sleep(clock, answers ? COUNT_INTERVAL_US : POLL_US);
+      if (answers && (await answers.hasNew())) evidence.answered();
+    }
     testbed.enterLoad();
     periods.begin();
     await sleep(clock, Math.max(0, testbed.loadEndUs - clock.nowUs()));
     run.enter('heal');
     await Promise.all([testbed.restarts?.stop(), periods.end()]);
+    if (answers && (await answers.hasNew())) evidence.answered();
     run.enter('recovery');
     await sleep(clock, usFromMs(run.plan.options.recoveryMs));
     while (this.testbed.isRestarting) await sleep(clock, POLL_US);

@@ -3,6 +3,7 @@
  * are higher than those that servers choose and those that the kernel gives to outgoing connections.
  */
 export const CONTROL_PORT = 64070;
+export const DATAGRAM_PORT = 64071;
 export const ECHO_PORT = 64072;
 /** The first port of the relay; it takes one port for each delayed peer port. */
 export const FIRST_RELAY_PORT = 64100;

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import {
   CONTROL_PORT,
+  DATAGRAM_PORT,
   ECHO_PORT,
   FIRST_RELAY_PORT,
   SERVER_UID,
@@ -14,7 +15,7 @@ it('docker/sidecar.mjs listens on the ports that the Docker backend uses, and le
   const ports = Object.fromEntries(
     [...read('sidecar.mjs').matchAll(/^const (\w+_PORT) = (\d+);$/gm)].map(([, name, port]) => [name, Number(port)]),
   );
-  expect(ports).toEqual({ CONTROL_PORT, DATAGRAM_PORT: expect.any(Number), ECHO_PORT });
+  expect(ports).toEqual({ CONTROL_PORT, DATAGRAM_PORT, ECHO_PORT });
   expect(Math.max(...Object.values<number>(ports))).toBeLessThan(FIRST_RELAY_PORT);
 });
 
