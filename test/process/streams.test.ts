@@ -128,6 +128,16 @@ describe.concurrent("a node's streams", () => {
     context.expect(statSync(join(folder, 'lines.txt')).size).toBe(10_010);
   });
 
+  it.for([20_000, 300_000])('are searched for panics before %i further lines push them out', async (lines, context) => {
+    const reason = 'log.c:7:9: runtime error: division by zero';
+    const script = `read go; echo '${reason}' >&2; seq ${lines} >&2; echo done; exec cat`;
+    const { wires, heard, crashes, finish } = await lineCluster(context, script, { limits: { logs: 10_000 } });
+    wires.write('n1', 'go');
+    await heard(1);
+    await finish();
+    context.expect(crashes).toMatchObject([{ node: 'n1', reason }]);
+  });
+
   it('end the run if the protocol throws', async (context) => {
     const exchange = () => ({ read: () => JSON.parse('{') });
     const { cluster, wires } = await lineCluster(context, 'exec cat', { exchange });

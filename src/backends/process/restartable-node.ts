@@ -5,12 +5,13 @@ import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
-import { isCleanStop } from '../crashes/rule.js';
+import { type CrashContext, isCleanStop } from '../crashes/rule.js';
 import { exitsWithin, withForcedKills } from '../graceful-stop.js';
 import type { OverloadFinding } from '../lines/findings.js';
 import { oneAtATime } from '../one-at-a-time.js';
 import { endOfLog } from './log-end.js';
 import { NodeProcess, type NodeProcessContext, type ProcessEnd } from './node-process.js';
+import type { TimedLine } from './streams/node-log.js';
 import { continueTree, type SignalResult, stopTree, type TreeIdentity } from './tree/process-tree.js';
 
 export interface RestartableNodeContext extends NodeProcessContext {
@@ -40,6 +41,7 @@ export class RestartableNode {
 
   constructor(readonly ports: RestartableNodeContext) {
     this.id = ports.node;
+    ports.log.onForget = (lines, untilUs) => this.searchDropped(lines, untilUs);
   }
 
   get pid(): number | undefined {
@@ -168,18 +170,27 @@ export class RestartableNode {
     }
     if (end.survivors.length > 0) onNote(`process ${end.survivors.join(', ')} of ${this.id} could not be killed`);
     this.ports.exchange.ended(this.id);
-    const lines = log.lines(process.startedUs);
-    const situationAt = (atUs: Micros) => ({
-      isStopping: atUs >= process.stoppingUs,
-      hasAnswered: this.wasReady,
-      machine: {},
-    });
+    const lines = log.unforgottenLines(process.startedUs);
+    const situationAt = (atUs: Micros) => this.situationOf(process, atUs);
     const { exitCode: code, timeUs } = end;
     const situation = situationAt(timeUs);
     const wasAsked =
       code === undefined || (situation.isStopping && isCleanStop({ kind: 'exited', code }, this.ports.stopSignal));
     const ofEnd = wasAsked ? [] : [crashes.ofEnd(lines, timeUs, { kind: 'exited', code }, situation)];
     for (const finding of [...crashes.ofLog(lines, situationAt), ...ofEnd]) crashes.report(finding);
+  }
+
+  /** The lines of earlier processes were searched when those ended. */
+  private searchDropped(lines: readonly TimedLine[], untilUs: Micros): void {
+    const { process, ports } = this;
+    if (!process) return;
+    const own = lines.filter(({ timeUs }) => timeUs >= process.startedUs);
+    for (const finding of ports.crashes.ofLog(own, (atUs) => this.situationOf(process, atUs), untilUs))
+      ports.crashes.report(finding);
+  }
+
+  private situationOf(process: NodeProcess, atUs: Micros): CrashContext {
+    return { isStopping: atUs >= process.stoppingUs, hasAnswered: this.wasReady, machine: {} };
   }
 }
 

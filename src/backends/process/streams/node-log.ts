@@ -10,6 +10,8 @@ const POLL_MS = { filling: 1, used: 10, empty: 40 };
 /** A longer line is cut off. */
 const MOST_LINE_LENGTH = 16_000;
 const LF = 10;
+/** Dropped output is searched once there is this much. A search holds up the harness, so it must be brief. */
+const SEARCHED = { lines: 4000, bytes: 1_000_000 } as const;
 
 export interface TimedLine {
   readonly text: string;
@@ -24,7 +26,11 @@ interface Piece {
 
 /** The stderr of one node over all its restarts. Only the end is kept. */
 export class NodeLog {
+  /** Called before lines are forgotten. Those after `untilUs` are only context, and come again. */
+  onForget: ((lines: TimedLine[], untilUs: Micros) => void) | undefined;
   private readonly pieces: Piece[] = [];
+  /** The latest pieces before those. */
+  private readonly dropped: Piece[] = [];
   private readonly kept = { bytes: 0, lines: 0 };
   private droppedBytes = 0;
   private timer: NodeJS.Timeout | undefined;
@@ -56,15 +62,12 @@ export class NodeLog {
 
   /** The lines that were read from this time on. */
   lines(fromUs: Micros = 0): TimedLine[] {
-    const lines: TimedLine[] = [];
-    const decoder = new TextDecoder();
-    let begun = '';
-    for (const { bytes, timeUs } of this.pieces.filter((piece) => piece.timeUs >= fromUs)) {
-      const texts = `${begun}${decoder.decode(bytes, { stream: true })}`.split('\n');
-      begun = (texts.pop() ?? '').slice(0, MOST_LINE_LENGTH + 2);
-      for (const text of texts) lines.push({ text: shortened(text.replace(/\r$/, '')), timeUs });
-    }
-    return lines;
+    return linesOf(this.pieces, fromUs);
+  }
+
+  /** Like {@link lines}, with the dropped lines that are not forgotten yet. */
+  unforgottenLines(fromUs: Micros): TimedLine[] {
+    return linesOf([...this.dropped, ...this.pieces], fromUs);
   }
 
   findings(): OverloadFinding[] {
@@ -95,8 +98,32 @@ export class NodeLog {
       kept.bytes -= first.bytes.length;
       kept.lines -= first.lines;
       this.droppedBytes += first.bytes.length;
+      this.drop(first);
     }
   }
+
+  private drop(piece: Piece): void {
+    const { dropped } = this;
+    dropped.push(piece);
+    const lines = dropped.reduce((sum, each) => sum + each.lines, 0);
+    const bytes = dropped.reduce((sum, each) => sum + each.bytes.length, 0);
+    if (dropped.length < 4 || (lines < SEARCHED.lines && bytes < SEARCHED.bytes)) return;
+    // A report is read with the lines before and after it.
+    this.onForget?.(linesOf(dropped, 0), (dropped[Math.floor(0.7 * dropped.length)] as Piece).timeUs);
+    dropped.splice(0, dropped.length / 2);
+  }
+}
+
+function linesOf(pieces: readonly Piece[], fromUs: Micros): TimedLine[] {
+  const lines: TimedLine[] = [];
+  const decoder = new TextDecoder();
+  let begun = '';
+  for (const { bytes, timeUs } of pieces.filter((piece) => piece.timeUs >= fromUs)) {
+    const texts = `${begun}${decoder.decode(bytes, { stream: true })}`.split('\n');
+    begun = (texts.pop() ?? '').slice(0, MOST_LINE_LENGTH + 2);
+    for (const text of texts) lines.push({ text: shortened(text.replace(/\r$/, '')), timeUs });
+  }
+  return lines;
 }
 
 function shortened(text: string): string {
