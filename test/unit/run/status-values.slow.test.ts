@@ -63,6 +63,7 @@ it.each<[string, (status: NodeStatus) => unknown]>([
   ['role', ({ role }) => (role === 'leader' ? 'primary' : role)],
   ['applied', () => ({ index: 5, digest: [1, 2] })],
   ['members', () => ({ voters: [{ id: 'n1' }], asOfIndex: 5 })],
+  ['members', () => ({ voters: ['n1', 'n2', 'n3'] })],
 ])('does not pass a run whose `%s` no check could ever use', async (field, value) => {
   const { verdict, told } = await trialWith((status) => ({ [field]: value(status) }));
   expect(verdict).toBe('unknown');

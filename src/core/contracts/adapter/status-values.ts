@@ -132,7 +132,7 @@ export class StatusReader {
 
   /** Like {@link digests}. */
   private members(value: unknown): unknown {
-    if (!isObject(value) || !('asOfIndex' in value || 'sinceIndex' in value)) return value;
+    if (!isObject(value) || !['voters', 'asOfIndex', 'sinceIndex'].some((name) => name in value)) return value;
     const members = withNumbers(value, ['asOfIndex', 'sinceIndex']);
     this.note('members', value, areMembers(members));
     return members;
