@@ -1,3 +1,4 @@
+import type { ReadOrUpdate } from '../../checkers/liveness/availability.js';
 import { type Checker, type CheckResult, classOf, NOT_TESTED } from '../../core/contracts/checker.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { isOperation, type Operation, type ProcessId, type RunEvent } from '../../core/history/events.js';
@@ -5,9 +6,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { isPromise } from '../../core/kernel/thrown.js';
 import { hasJudgedNothing } from '../../results/verdict/marks.js';
 import type { KeySpace } from './key-space.js';
-
-/** A workload gets a warning if so many of its last operations had no answer. */
-const MOST_UNANSWERED = 8;
+import { MOST_UNANSWERED, StarvationWatch } from './starvation.js';
 
 /**
  * The checkers of one workload among several. Each sees the history as if that workload ran alone. It keeps its name, so
@@ -20,24 +19,31 @@ export function checkersOfPart(
   owns: (operation: Operation) => boolean,
 ): Checker[] {
   let unanswered = 0;
+  const starvation = new StarvationWatch();
   const onlyOwn = (observe: (event: RunEvent) => void, counts: boolean) => {
     // A wrong answer may name any key, so a completion belongs to the owner of its invocation.
     const invoked = new Map<ProcessId, boolean>();
     return (event: RunEvent) => {
-      if (!isOperation(event)) return observe(event);
+      if (!isOperation(event)) {
+        if (counts) starvation.observe(event, false);
+        return observe(event);
+      }
       if (event.kind === 'invoke') invoked.set(event.process, owns(event));
       const isOwn = invoked.get(event.process) ?? owns(event);
       if (event.kind !== 'invoke') invoked.delete(event.process);
+      if (counts) starvation.observe(event, isOwn);
       if (!isOwn) return;
       if (counts && event.kind !== 'invoke') unanswered = event.kind === 'info' ? unanswered + 1 : 0;
       observe(keys.inner(event));
     };
   };
-  const labelled = (result: CheckResult, index: number): CheckResult => ({
-    ...withoutVeto(result),
-    ...(index === 0 && unanswered >= MOST_UNANSWERED && stuckWarning(name, unanswered, result)),
-    workload: name,
-  });
+  const labelled = (result: CheckResult, index: number): CheckResult => {
+    const check = { ...withoutVeto(result), workload: name };
+    if (index > 0) return check;
+    const { starved } = starvation;
+    if (starved && check.verdict === 'valid') return starvedCheck(name, starved, check);
+    return { ...check, ...(unanswered >= MOST_UNANSWERED && stuckWarning(name, unanswered, result)) };
+  };
   return requireCheckers(name, run.checkers()).map((checker, index) => ({
     name: checker.name,
     workload: name,
@@ -62,7 +68,12 @@ function withoutVeto(result: CheckResult): CheckResult {
   return isThin ? { ...rest, verdict: 'valid', caveat: 'not-judged' } : result;
 }
 
-/** The checks of liveness judge the cluster as a whole, so the other workloads may hide that this one is not served. */
+function starvedCheck(name: string, service: ReadOrUpdate, { caveat: _, ...check }: CheckResult): CheckResult {
+  const stuck = `No fault was active, and other workloads were served, but the last ${service}s of ${name} had no answer.`;
+  return { ...check, verdict: 'unknown', summary: `${stuck} To judge that, pass --workload ${name}. ${check.summary}` };
+}
+
+/** Faults may explain these operations, so they leave the verdict. */
 function stuckWarning(name: string, unanswered: number, result: CheckResult): Partial<CheckResult> {
   const check = withoutVeto(result);
   if (check.verdict !== 'valid') return {};

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { parseWorkloads } from '../../../../src/cli/flags/parse-plugins.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { Workload, WorkloadRun } from '../../../../src/core/contracts/workload.js';
-import type { Operation } from '../../../../src/core/history/events.js';
+import type { Operation, RunEvent } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { countProperties } from '../../../../src/results/properties/count.js';
 import { describeCaveats, hasJudgedNothing } from '../../../../src/results/verdict/marks.js';
@@ -180,6 +180,33 @@ describe('each of several workloads', () => {
       checker?.observe({ kind, timeUs: 1, process: 0, f: 'write', key: 'a_x' });
     expect((await checker?.conclude(0))?.caveat).toBe(caveat);
   });
+
+  it.each([
+    ['unknown', 'its updates hang while a healthy cluster serves the others', {}],
+    ['valid', 'a fault is active', { hasFault: true }],
+    ['valid', 'the others are not served either', { other: 'info' }],
+    ['valid', 'all its updates hang at once', { gapUs: 1 }],
+    ['valid', 'a later update is served', { last: 'ok' }],
+  ] as [string, string, { hasFault?: true; other?: 'info'; gapUs?: number; last?: 'ok' }][])(
+    'is %s if %s',
+    async (verdict, _, { hasFault, other = 'ok', gapUs = 100, last = 'info' }) => {
+      const fault = { kind: 'kill', nodes: ['n1'] } as const;
+      const probe = { confirmed: true, detail: '' };
+      const events: RunEvent[] = hasFault
+        ? [{ kind: 'fault', timeUs: 0, phase: 'inject', id: 1, nemesis: 'kill', fault, probe }]
+        : [];
+      const add = (process: number, f: string, key: string, kind: 'ok' | 'info', timeUs: number, tookUs: number) =>
+        events.push({ kind: 'invoke', timeUs, process, f, key }, { kind, timeUs: timeUs + tookUs, process, f, key });
+      for (let turn = 1; turn <= 12; turn++) {
+        add(turn, 'write', 'a_x', turn === 12 ? last : 'info', turn * gapUs, 50);
+        add(100 + turn, 'write', 'register_k1', other, turn * gapUs + 1, 1);
+      }
+      add(200, 'read', 'a_x', 'ok', 5000, 1);
+      const [checker] = checkersOf({});
+      for (const event of events.sort((one, next) => one.timeUs - next.timeUs)) checker?.observe(event);
+      expect((await checker?.conclude(0))?.verdict).toBe(verdict);
+    },
+  );
 
   it.each(['register', 'append', 'lock', 'transfer', 'watch', 'list-append', 'rw-register', 'long-fork'])(
     'warns, and is not checked, if none of its many operations had an answer: %s',
