@@ -19,6 +19,9 @@ import { type RootFileSystem, realPath } from './root.js';
 
 const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
+/** Commands that only install Debian packages, prepare folders or check something. A server that needs them fails to start. */
+const SKIPPABLE = /^(apt-get|mkdir|install -d|chown|chmod|cd|ls) |^\S+ --version$|^python3 -c "import [\w.]+"$/;
+
 /** What this machine has in place of an image. */
 export interface ImageSubstitute extends Required<Pick<RootFileSystem, 'mounted'>> {
   /** The first word of the server's command line, and the file that it means. */
@@ -31,7 +34,7 @@ export interface ImageSubstitute extends Required<Pick<RootFileSystem, 'mounted'
 
 /**
  * Uses this machine's files as a substitute for an image that Assay would build. A recipe's `files` and `copy` are
- * added to them; its commands do not run.
+ * added to them. Its commands do not run, so none may change what the server does.
  *
  * @param name the first word of the server's command line
  * @returns what the machine lacks, if it cannot stand in
@@ -42,7 +45,7 @@ export async function imageSubstituteFor(
   description: string,
 ): Promise<ImageSubstitute | string> {
   if ('name' in image || 'dockerfile' in image) return 'the simulator has no copy of the image';
-  const { packages = [], files = {}, copy = {} }: ImageRecipe = 'target' in image ? {} : image;
+  const { packages = [], files = {}, copy = {}, run = [] }: ImageRecipe = 'target' in image ? {} : image;
   const mounted = Object.fromEntries(
     Object.entries(copy).map(([path, source]) => [
       realPath({ folder: undefined }, path),
@@ -55,6 +58,10 @@ export async function imageSubstituteFor(
   const isOwnServer = brought !== undefined && brought in copy;
   const missing = isOwnServer || runsOnHost(image) ? undefined : await missingPackage(packages);
   if (missing !== undefined) return `this machine lacks the package ${missing}`;
+  const commands = runsOnHost(image) ? [] : run.flatMap((script) => script.split(/&&|\|\|?|[;\n]/));
+  const needed = commands.map((command) => command.trim()).find((command) => command && !SKIPPABLE.test(command));
+  if (needed)
+    return `its command \`${needed}\` runs only there. If this machine needs no such command, set \`runsOnHost: true\` in the image`;
   const hash = createHash('sha256').update(description);
   if (brought === undefined) hash.update(readFileSync(file));
   return { name, file, isBrought: brought !== undefined, mounted, hash: hash.digest('hex') };
