@@ -99,6 +99,33 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     ]);
   });
 
+  it.each([
+    [30, { crashes: ['n1'], checks: [] }],
+    [230, { crashes: [], checks: ['unknown'] }],
+  ])('does not pass if %i MB of log follow the report of a sanitizer', async (megabytes, expected) => {
+    const usual = fragileServer.node as ContainerNode;
+    const flood = `yes $(printf %010000d 0) | head -n ${100 * megabytes}`;
+    const script = `echo 'log.c:7:9: runtime error: division by zero'; until [ -e /tmp/go ]; do sleep 0.1; done; ${flood}; touch /tmp/done`;
+    const node: ContainerNode = {
+      ...usual,
+      command(context) {
+        const { command, ...rest } = usual.command(context);
+        return {
+          ...rest,
+          command: context.id === 'n1' ? ['sh', '-c', `(${script}) & exec "$@"`, 'sh', ...command] : command,
+        };
+      },
+    };
+    const { cluster, crashes } = await start({ failure: 'exit', after: '1h' }, { ...fragileServer, node });
+    const args = ['sh', '-c', 'touch /tmp/go; until [ -e /tmp/done ]; do sleep 0.1; done'];
+    await new Promise((onEnd) => cluster.programs?.start('n1', { args, onOutput() {}, onEnd }));
+    await cluster[Symbol.asyncDispose]();
+    expect({
+      crashes: crashes.map(({ node }) => node),
+      checks: cluster.checks?.().map(({ verdict }) => verdict),
+    }).toEqual(expected);
+  });
+
   it('is reported if it panics when it is asked to stop', async () => {
     const { cluster, crashes } = await start({ failure: 'last-words' });
     await cluster[Symbol.asyncDispose]();

@@ -2,6 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { forNode } from '../../core/contracts/system.js';
 import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
@@ -22,6 +23,7 @@ import { notifyHealedCommand, SDK_LIBRARY } from '../assertions/sdk-files.js';
 import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
+import { type OverloadFinding, overloadChecksOf } from '../lines/findings.js';
 import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveDataFiles, saveLog } from '../saved-log.js';
@@ -39,6 +41,7 @@ import { ContainerCrashes } from './container-crashes.js';
 import { DATA_DIR } from './containers/first-files.js';
 import { describeEndedHelpers } from './containers/helpers.js';
 import { removeRun } from './containers/leftovers.js';
+import { fillsFile, storedPart, unsearchedLog } from './containers/log-limits.js';
 import { isSameLine } from './containers/log-lines.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { PublishedPorts } from './containers/published-ports.js';
@@ -141,8 +144,9 @@ export class DockerCluster implements Cluster {
   /** Nodes that have answered at least once. */
   private readonly haveAnswered = new Set<NodeId>();
   private readonly haveListened = new Set<NodeId>();
-  /** The first line of each node's log. */
-  private readonly firstLines = new Map<NodeId, LogLine>();
+  /** The first line of each machine's log. */
+  private readonly firstLines = new Map<MachineId, LogLine>();
+  private readonly overloads: OverloadFinding[] = [];
   private readonly lost: Promise<never>;
   private lose: (error: Error) => void = () => undefined;
   private stopWatching: (() => void) | undefined;
@@ -280,7 +284,11 @@ export class DockerCluster implements Cluster {
     // Flush the servers' disks before any fault. Install scripts rarely fsync a server's configuration, but a real
     // machine would have flushed it long before a power loss.
     await Promise.all([...containers.values()].map((node) => node.syncOwnDisk()));
-    if (this.options.onLog) await Promise.all([...containers.values()].map((node) => this.noteFirstLine(node)));
+    await Promise.all([...this.machines.values()].map((machine) => this.noteFirstLine(machine)));
+  }
+
+  checks(): CheckResult[] {
+    return overloadChecksOf(this.overloads);
   }
 
   countAnswers(): Promise<number | undefined> {
@@ -406,7 +414,8 @@ export class DockerCluster implements Cluster {
     await Promise.all([...this.companions.values()].map(({ container }) => container.process.stop(0)));
     const stoppingUs = this.clock.nowUs();
     await Promise.all(nodes.map((node) => node.process.stop(STOP_GRACE_SECONDS)));
-    await Promise.all([...this.machines.values()].map((machine) => this.readLog(machine, stoppingUs)));
+    // One at a time, because a log may need hundreds of megabytes.
+    for (const machine of this.machines.values()) await this.readLog(machine, stoppingUs);
     for (const node of nodes) await this.readDataFiles(node);
     for (const pattern of logFiles ?? [])
       for (const node of nodes) this.crashes.examineFiles(node, await node.dataFiles(pattern), stoppingUs);
@@ -446,7 +455,9 @@ export class DockerCluster implements Cluster {
     const log = await node.log();
     const stoppingMs = this.clock.wallMs() - (this.clock.nowUs() - stoppingUs) / 1000 + this.parts.engineAheadMs;
     const { onLog, onNote } = this.options;
-    const lines = log.map(({ text, wallMs }) => ({
+    const isWhole = isSameLine(log[0], this.firstLines.get(node.id));
+    if (!isWhole && fillsFile(log)) this.overloads.push(unsearchedLog(node.id));
+    const lines = storedPart(log).map(({ text, wallMs }) => ({
       text,
       timeUs: Math.round(stoppingUs + 1000 * (wallMs - stoppingMs)),
     }));
@@ -456,7 +467,7 @@ export class DockerCluster implements Cluster {
       isCompanion: this.restartsOf(node.id).mayBeJob,
     });
     if (this.companions.has(node.id)) return lines.length > 0 ? saveLog(this.options, node.id, lines) : undefined;
-    onLog?.(node.id, { lines, isCutOff: !isSameLine(log[0], this.firstLines.get(node.id)) });
+    onLog?.(node.id, { lines, isCutOff: !isWhole || lines.length < log.length });
     for (const end of describeEndedHelpers(log, stoppingMs)) onNote(`${node.id}: ${end}; the server went on`);
     saveLog(this.options, node.id, lines);
   }

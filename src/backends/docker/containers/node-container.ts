@@ -21,6 +21,7 @@ import { dataFilesOf } from './data-files.js';
 import { DATA_DIR, initialNodeFiles, type ThirdPartyServer, thirdPartyImageFolders } from './first-files.js';
 import { COMMAND_OVERRIDE_FILE, commandScript } from './helpers.js';
 import { ContainerLaunch, IDLE_COMMAND, type ImageSettings } from './launch.js';
+import { LOG_CONFIG } from './log-limits.js';
 import { logLines } from './log-lines.js';
 import { openFileLimits } from './open-files.js';
 import { EMPTY_DISK_IMAGE, OWN_DISK_SCRIPT } from './own-disk.js';
@@ -284,8 +285,7 @@ export class NodeContainer {
         // A large size costs no memory until it is used. By default, Linux gives /dev/shm half of the machine's memory.
         ShmSize: SHARED_MEMORY_BYTES,
         Ulimits: await openFileLimits(this.engine, this.sidecar),
-        // Limits the log, so that a server cannot fill the disk. The kept part is saved with the run.
-        LogConfig: { Type: 'json-file', Config: { 'max-size': '20m', 'max-file': '1' } },
+        LogConfig: LOG_CONFIG,
       },
     };
     await this.engine.ask(`create ${this.server}`, (docker) => docker.createContainer(options));
