@@ -6,6 +6,7 @@ import type { NameMapping } from './mapping.js';
 import type { RaftGroup } from './raft-group.js';
 import type { Reading } from './reading.js';
 import type { MessageCounts } from './tally.js';
+import { mayBeOmittedZero } from './unmapped-fields.js';
 
 /** A reason why some properties get no tick. */
 export interface Doubt {
@@ -74,10 +75,9 @@ export function doubtsOf(reading: Reading, settings: DoubtSettings): Doubt[] {
 function ofFields(groups: readonly RaftGroup[]): Doubt[] {
   const lacksIndexes = groups.some(({ trace }) => trace.evidence().allowed.has('acknowledgements'));
   const missing = groups.flatMap(({ translator }) => translator.unmapped.missing());
-  return missing.flatMap(({ kind, field, candidates }): Doubt | [] => {
-    if (groups.some(({ translator }) => translator.unmapped.has(kind, field))) return [];
-    // Without a candidate, the field has been zero and omitted.
-    if (candidates.length === 0 && field !== 'leaderCommit') return [];
+  return missing.flatMap((absence): Doubt | [] => {
+    const { kind, field, candidates } = absence;
+    if (mayBeOmittedZero(absence) || groups.some(({ translator }) => translator.unmapped.has(kind, field))) return [];
     const line = { [kind]: { [field]: [candidates.join(' or ') || '…'] } };
     const cause = `no ${kind} has a field that Assay knows as its \`${field}\``;
     return { properties: NEEDED_BY[field] ?? (lacksIndexes ? ['CommitQuorum'] : []), cause, line, isAdvised: true };

@@ -27,6 +27,11 @@ export interface MissingField {
   readonly candidates: readonly string[];
 }
 
+/** Many encodings omit zeros, such as the empty log in a run's only election. But every run has commits. */
+export function mayBeOmittedZero({ field, candidates }: MissingField): boolean {
+  return candidates.length === 0 && field !== 'leaderCommit';
+}
+
 /** In how many messages a field of Raft was absent, how well each unknown field fits it, and each node's last message. */
 interface Absence {
   times: number;

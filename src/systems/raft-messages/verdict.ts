@@ -7,6 +7,7 @@ import { type FindingSettings, findingsOf } from './findings.js';
 import { adapterFieldsOf, MESSAGE_KINDS, type NameMapping, sourceOf } from './mapping.js';
 import type { RaftGroup } from './raft-group.js';
 import type { Reading } from './reading.js';
+import { mayBeOmittedZero } from './unmapped-fields.js';
 
 export interface VerdictSettings extends FindingSettings, DoubtSettings {
   /** Whether the nodes need not run Raft at all, so that a run without any of its messages gets no result. */
@@ -166,15 +167,25 @@ function whyUnread(
   const types = typesOf(all);
   if (all.every(({ tally }) => tally.judged + tally.others + tally.unreadable === 0))
     return 'the nodes sent each other no messages of their own protocol';
-  const unused = groups[0]?.translator.names.unused ?? [];
-  const misspelt = [...unused].filter((name) => groups.every(({ translator }) => translator.names.unused.has(name)));
   const lacking = MESSAGE_KINDS.filter((kind) => !groups.some(({ tally }) => tally.read.has(kind)));
+  const misspelt = misspeltIn(groups).filter((name) => !lacking.some((kind) => name.startsWith(`${kind}.`)));
   // A sole founder needs no election, so only the lack of entries or of their answers suggests other names.
   const isNamed = types.length === 0 || !lacking.some((kind) => kind.startsWith('AppendEntries'));
   if (groups.length > 0 && (isStrict ? lacking.length === 0 : isNamed))
     return misspelt.length > 0 ? `no message uses the mapping's name for ${enumerated(misspelt)}` : undefined;
   const others = types.length > 0 ? ` (unrecognized types: ${types.join(', ')}); ${wayOut}` : '';
   return `no message was recognized as ${groups.length === 0 ? "Raft's" : lacking.join(' or ')}${others}`;
+}
+
+/** The mapping's fields that no message had, unless they may have been zero throughout: "AppendEntries.leaderCommit". */
+function misspeltIn(groups: readonly RaftGroup[]): string[] {
+  const translators = groups.map(({ translator }) => translator);
+  const missing = translators.flatMap(({ unmapped }) => unmapped.missing());
+  return [...(translators[0]?.names.unused ?? [])].filter((name) => {
+    const absences = missing.filter(({ kind, field }) => `${kind}.${field}` === name);
+    const mayBeZero = absences.length > 0 && absences.every(mayBeOmittedZero);
+    return !mayBeZero && translators.every(({ names }) => names.unused.has(name));
+  });
 }
 
 /** The facts `checked RULE`, `in part: RULE` and `not checked: RULE`, for scripts. No tick depends on them. */

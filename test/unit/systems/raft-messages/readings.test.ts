@@ -228,6 +228,32 @@ it('an entry without its command is no other entry, unless the witnesses are dec
   expect(play({ witnesses: [] }).outcome).toBe('invalid LeaderAppendOnly');
 });
 
+describe("a mapping's name that no message has", () => {
+  const mapping = { RequestVote: { lastLogIndex: ['tip'], term: ['epoch'] } };
+  const played = (...requests: object[]) => {
+    const servers = new Servers({ mapping });
+    for (const [at, request] of requests.entries())
+      servers.call('n0', 'n1', 'RequestVote', { epoch: at + 1, ...request }, { term: at + 1, voteGranted: true });
+    const term = requests.length || 1;
+    return servers.append('n0', 'n1', term, [0, 0], ['a']).append('n0', 'n1', term, [1, term], [], 1).result;
+  };
+
+  it('costs nothing if the server omits zeros, and the only election had empty logs', () => {
+    expect(played({})).toMatchObject({ verdict: 'valid', facts: { 'checked ElectionSafety': 1 } });
+  });
+
+  it('costs nothing if the run had no message of its kind', () => {
+    expect(played()).toMatchObject({ verdict: 'valid', summary: expect.stringContaining('break no safety property') });
+  });
+
+  it('makes the check unknown if another field may be meant', () => {
+    expect(played({ top: 1 }, { top: 2 })).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining("no message uses the mapping's name for RequestVote.lastLogIndex"),
+    });
+  });
+});
+
 describe('a node that stops getting commands after many', () => {
   /** n1 gets each command, and n2 what `copy` makes of it. */
   const play = (copy: (index: number, command: string) => string, mapping = {}) => {
