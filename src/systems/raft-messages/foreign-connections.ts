@@ -51,8 +51,12 @@ export class ForeignConnections {
     return this.foreign.get(opening);
   }
 
-  /** Set if some node has written to skipped connections, and no message of Raft. Its Raft is most likely there. */
+  /**
+   * Set if Raft's traffic is most likely on the skipped connections: a node has written to one and sent no message of Raft,
+   * or no node was seen to send entries.
+   */
   get whyUnread(): string | undefined {
+    if (this.replicating.size === 0) return this.first;
     return [...this.writers].find(([node]) => !this.heard.has(node))?.[1].why;
   }
 

@@ -47,6 +47,15 @@ it("an unreadable connection that opens as Raft's do ends the check, even if it 
   expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('could not be read') });
 });
 
+it('the check is unknown if only the votes and heartbeats can be read', () => {
+  const peers = new Peers();
+  peers.elect('n0', 1, ['n1', 'n2']);
+  peers.write('n0', 'n1', SERVICE);
+  peers.commit('n0', 1, []);
+  const summary = expect.stringContaining('from n0 to port 7000 of n1 could not be read');
+  expect(peers.reader.conclude()).toMatchObject({ verdict: 'unknown', summary });
+});
+
 it('acknowledgements that may be on a foreign connection raise no alarm, and earn no tick', () => {
   const peers = new Peers();
   peers.elect('n0', 1, ['n1', 'n2']);
