@@ -1,6 +1,16 @@
-import { BY_LOT, defineNemesis, type FaultKind, faultsOfScript, parseScripts, RAFT_STEPS, z } from 'assay/plugin';
+import {
+  BY_LOT,
+  defineNemesis,
+  type FaultKind,
+  faultsOfScript,
+  parseScripts,
+  RAFT_STEPS,
+  SCRIPT_RULES,
+  z,
+} from 'assay/plugin';
 
 const OTHER_FAULTS = /^(none|(kill|power|pause|disk-slow|remove-member)(\+(?=.)|$))+$/;
+const RULES = new RegExp(`^((${SCRIPT_RULES.join('|')})(\\+(?=.)|$))+$`);
 const BY_LOT_FAULTS: readonly FaultKind[] = ['kill', 'power', 'pause'];
 
 export default defineNemesis({
@@ -23,6 +33,7 @@ export default defineNemesis({
       .describe('recent-names: a power failure undoes no rename'),
     rules: z
       .string()
+      .regex(RULES, `must be some of ${SCRIPT_RULES.join(', ')}, joined by +`)
       .optional()
       .describe(
         'the rules of the specification that it tests, joined by +; it does not pass if a node departs from one',

@@ -32,7 +32,7 @@ interface LogCheck {
 
 /**
  * Checks whether the steps in the servers' logs agree with Raft's specification. If the logs show too little, the
- * result is valid but not judged, because the run's other checks do not need logs. Undefined if the
+ * result is valid but not judged. It is unknown if the adapter finds no step at all in whole logs. Undefined if the
  * system's adapter does not read logs, or if there are none.
  *
  * @throws AssayError `plugin` if the adapter throws or returns malformed steps
@@ -77,6 +77,11 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
     const summary = `The servers' logs show a violation of Raft (${rules}): ${anomalies[0]?.title}.${missing}`;
     return { ...common, verdict, summary, facts };
   }
+  const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);
+  if (steps === 0 && cutOff.length === 0) {
+    const summary = `Not checked: the \`logSteps\` of system ${system.name} found no step in the servers' logs. Check its patterns and the servers' log level.`;
+    return { ...common, verdict: 'unknown', reason: 'undecided', summary, facts };
+  }
   if (verdict === 'unknown') {
     const summary = `The servers' logs contain too little information to check them against Raft's specification.${missing}`;
     const reason = decisive[0]?.summary ?? 'The logs mention no Raft group.';
@@ -86,7 +91,6 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   const unchecked = factsNamed('not checked: ', facts);
   const excused = factsNamed('excused: ', facts);
   const limits = unchecked.length > 0 ? ` Not checked, or only in part: ${count(unchecked.length, 'rule')}.` : '';
-  const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);
   const clusters = groups.length > 1 ? [count(groups.length, 'Raft group')] : [];
   const checked = [...clusters, count(steps, 'step'), count(rules, 'rule')].join(', ');
   const agree = `The servers' logs agree with Raft's specification (${checked}).`;

@@ -14,8 +14,16 @@ export type SdkMessage =
   | { readonly kind: 'greeting' }
   /** An SDK's guidance, or an event of the program's own. */
   | { readonly kind: 'other' }
-  /** `why` continues "a line that …". With `isLast`, no later line of the machine was read either. */
-  | { readonly kind: 'unreadable'; readonly why: string; readonly line: string; readonly isLast?: boolean }
+  /** `why` continues "a line that …". */
+  | {
+      readonly kind: 'unreadable';
+      readonly why: string;
+      readonly line: string;
+      /** No later line of the machine was read either. */
+      readonly isLast?: boolean;
+      /** The line is an assertion, and no kill has cut it short. It may have been a broken one. */
+      readonly isAssertion?: boolean;
+    }
   /** A real process has opened the SDK's file, and has ended without a byte in it. */
   | { readonly kind: 'empty' }
   /** The adapter has set this variable, so the lines go elsewhere. */
@@ -29,14 +37,14 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** @param json the parsed `line` */
 export function messageOfLine(json: unknown, line: string): SdkMessage {
-  const unreadable = (why: string) => ({ kind: 'unreadable', why, line }) as const;
+  const unreadable = (why: string, isAssertion = false) => ({ kind: 'unreadable', why, line, isAssertion }) as const;
   if (!isObject(json)) return unreadable('is not a JSON object');
   const { antithesis_assert: assertion, antithesis_setup: setUp } = json;
   if (assertion !== undefined) {
     const evaluation = isObject(assertion) ? evaluationOf(assertion) : 'has no object in `antithesis_assert`';
-    return typeof evaluation === 'string' ? unreadable(evaluation) : { kind: 'assertion', evaluation };
+    return typeof evaluation === 'string' ? unreadable(evaluation, true) : { kind: 'assertion', evaluation };
   }
-  if ('display_type' in json || 'assert_type' in json) return unreadable('lacks the key `antithesis_assert`');
+  if ('display_type' in json || 'assert_type' in json) return unreadable('lacks the key `antithesis_assert`', true);
   if (isObject(json.assay_stop_faults)) {
     const [seconds, pid] = [Number(json.assay_stop_faults.seconds), Number(json.assay_stop_faults.pid)];
     return seconds >= 0 && Number.isInteger(pid) ? { kind: 'stop-faults', seconds, pid } : unreadable('has no seconds');

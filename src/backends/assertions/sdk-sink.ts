@@ -5,6 +5,9 @@ import { messageOfLine, type SdkListener } from './messages.js';
 
 const MOST_LINE_BYTES = 4 * 2 ** 20;
 const SHOWN_BYTES = 200;
+const NO_END = 'has no end';
+/** Begins the outermost key of each line of an SDK. */
+const SDK_KEY = '"antithesis_';
 const [LF, CLOSING_BRACE] = [0x0a, 0x7d];
 
 /** A line whose end has not come yet. */
@@ -51,7 +54,7 @@ export class SdkSink {
 
   /** Call it when nothing writes to the file any more. */
   end(timeUs: Micros): void {
-    for (const { bytes } of this.begun.splice(0)) if (bytes) this.readLine(bytes, timeUs, 'has no end');
+    for (const { bytes } of this.begun.splice(0)) if (bytes) this.readLine(bytes, timeUs, NO_END);
   }
 
   private readLine(bytes: Buffer, timeUs: Micros, why = 'is not JSON'): void {
@@ -70,7 +73,11 @@ export class SdkSink {
   }
 
   private reject(bytes: Buffer, timeUs: Micros, why: string): void {
-    this.listener(timeUs, this.machine, { kind: 'unreadable', why, line: bytes.toString('utf8', 0, SHOWN_BYTES) });
+    const line = bytes.toString('utf8', 0, SHOWN_BYTES);
+    // If a kill has cut a line short, the next process continues it with a line of its own.
+    const isWhole = why !== NO_END && bytes.indexOf(SDK_KEY) === bytes.lastIndexOf(SDK_KEY);
+    const isAssertion = isWhole && /^\s*\{\s*"antithesis_assert"/.test(line);
+    this.listener(timeUs, this.machine, { kind: 'unreadable', why, line, isAssertion });
   }
 }
 

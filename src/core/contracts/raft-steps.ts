@@ -79,6 +79,20 @@ export interface Script {
   readonly skipsStalls: boolean;
 }
 
+/** The rules of `spec/raft` whose departures the messages can show. They show none from a rule about reads. */
+export const SCRIPT_RULES = [
+  'TermMonotonic',
+  'RequestVote',
+  'HandleRequestVoteRequest',
+  'BecomeLeader',
+  'AppendEntries',
+  'AcceptAppendEntriesRequest',
+  'RejectAppendEntriesRequest',
+  'AdvanceCommitIndex',
+  'CommitByHalf',
+  'PersistentBeforeAnswer',
+] as const;
+
 const MOST_ENTRIES = 1000;
 const MOST_STEPS = 1000;
 /** With its comments. */
@@ -203,8 +217,8 @@ export interface ScriptSettings extends StepSettings {
    * campaigns. Default: those that the script names.
    */
   readonly faults?: readonly FaultKind[];
-  /** The rules of `spec/raft` that it tests, such as `BecomeLeader`. It does not pass if a node departs from one. */
-  readonly rules?: readonly string[];
+  /** The rules that it tests. It does not pass if a node departs from one. */
+  readonly rules?: readonly (typeof SCRIPT_RULES)[number][];
 }
 
 /**

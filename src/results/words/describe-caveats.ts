@@ -22,7 +22,7 @@ const EXPECTED_WORDS: Readonly<Record<ExpectedEffect, readonly [one: string, man
   'killed-command': ['test command that lost its node', 'test commands that lost their nodes'],
   treason: ['rule broken by a traitor', 'rules broken by traitors'],
   'unanswered-dequeue': ['value taken by an unanswered dequeue', 'values taken by unanswered dequeues'],
-  'unsynced-entries': ['restart without unsynced entries', 'restarts without unsynced entries'],
+  'unsynced-entries': ['restart without the latest entries', 'restarts without the latest entries'],
 };
 
 /** How much of a message the summary quotes. */

@@ -38,7 +38,7 @@ export class SdkReports {
   private readonly withLibrary = new Map<MachineId, Extract<SdkMessage, { kind: 'has-library' }>>();
   private readonly empty = new Set<MachineId>();
   private readonly redirected = new Set<string>();
-  private readonly unreadable = { count: 0, first: '', hidesRest: false };
+  private readonly unreadable = { count: 0, first: '', hidesAssertions: false };
   private leftOut = 0;
 
   constructor(
@@ -57,7 +57,7 @@ export class SdkReports {
         return this.onStopFaults(machine, message);
       case 'unreadable':
         this.unreadable.count++;
-        this.unreadable.hidesRest ||= message.isLast === true;
+        this.unreadable.hidesAssertions ||= message.isLast === true || message.isAssertion === true;
         this.unreadable.first ||= `${machine} wrote a line that ${message.why}: ${message.line}`;
         return;
       case 'has-library':
@@ -89,7 +89,7 @@ export class SdkReports {
     const judged = this.checker.conclude();
     const isIdle = judged.verdict === 'valid' && Object.values(judged.facts).every((number) => number === 0);
     // Any program on this machine sees its library, also one without assertions.
-    const isDeaf = this.unreadable.hidesRest || silenced.some(([, { isOfHost }]) => !isOfHost);
+    const isDeaf = this.unreadable.hidesAssertions || silenced.some(([, { isOfHost }]) => !isOfHost);
     const isUnknown = judged.verdict === 'valid' && isDeaf;
     // What one run has not reached, another may. Only a campaign names those gaps.
     const gaps = describeGaps(

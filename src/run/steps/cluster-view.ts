@@ -45,6 +45,8 @@ export class ClusterView {
   ledTerm = 0;
   elections = 0;
   hasPreVotes = false;
+  /** Whether a step has seen a node raise its term twice without any answer, which pre-votes would prevent. */
+  raisesTermsAlone = false;
   /** The most entries in a message that ended before its sender's log did. 0 until a leader has divided its entries. */
   batchSize = 0;
   private readonly nodes = new Map<NodeId, NodeView>();

@@ -2,7 +2,7 @@ import { majority, type NodeId } from '../../core/kernel/ids.js';
 import { fits, type MessagePattern } from '../../core/ports/message-patterns.js';
 import { type Actor, linger, type StepTable } from './actor.js';
 import type { WireEvent } from './cluster-view.js';
-import { between, MissingFeature, type Opening, Stall } from './stage.js';
+import { between, MissingFeature, type Opening, Stall, stallOf } from './stage.js';
 
 /**
  * Counts of the timeouts of a candidate and its voters. After `beforePause`, the voters are paused. After `most` for each
@@ -176,6 +176,22 @@ async function ask(actor: Actor, candidate: NodeId, voters: readonly NodeId[]): 
   await linger(actor, leads);
 }
 
+/**
+ * The stall of a step that needs a pre-vote, after a candidate has asked for a vote without one. Assay may only have missed it.
+ * But with pre-votes, a node that nobody answers never gets two terms further.
+ */
+async function whyNoPreVote(actor: Actor, candidate: NodeId): Promise<Stall> {
+  const { view } = actor.stage;
+  const { term } = view.of(candidate);
+  view.raisesTermsAlone ||= !(await stallOf(() => reachTerm(actor, candidate, () => term + 2)));
+  return view.raisesTermsAlone
+    ? new MissingFeature('the server has no pre-votes')
+    : new Stall(
+        `${candidate} does not raise its term alone, so it may have pre-votes that the mapping lacks`,
+        'likely',
+      );
+}
+
 /** Holds the first message of a kind that answers or belongs to a campaign. */
 async function hold(
   { stage }: Actor,
@@ -297,15 +313,15 @@ export const ELECTION_STEPS = {
 
   async holdPreVote(actor, [from, to]) {
     const { view } = actor.stage;
-    const unlessWithout =
-      (goal: Goal): Goal =>
-      (event) => {
-        if (event.kind === 'RequestVote' && !view.hasPreVotes) throw new MissingFeature('the server has no pre-votes');
-        return goal(event);
-      };
+    let candidate: NodeId | undefined;
+    const orCampaign = (goal: Goal, event: WireEvent): boolean => {
+      if (event.phase === 'sent' && event.kind === 'RequestVote' && !view.hasPreVotes) candidate ??= event.from;
+      return candidate !== undefined || goal(event);
+    };
     await hold(actor, { from, to }, { ...PRE_VOTE_ANSWER, granted: true }, (goal) =>
-      canvass(actor, to, [from], unlessWithout(goal), { isPreVote: true }),
+      canvass(actor, to, [from], (event) => orCampaign(goal, event), { isPreVote: true }),
     );
+    if (candidate !== undefined) throw await whyNoPreVote(actor, candidate);
   },
 
   async holdRequest(actor, [from, to]) {

@@ -19,7 +19,7 @@ import { type Actor, REACTION_US } from './actor.js';
 import { termsByLot } from './by-lot.js';
 import { type OperationsContext, StepOperations } from './operations.js';
 import { Processes, type ScriptFaults } from './processes.js';
-import { MissingFeature, Stage, type StageContext, Stall } from './stage.js';
+import { MissingFeature, Stage, type StageContext, type Stall, stallOf } from './stage.js';
 import { playStep } from './steps.js';
 
 /** How often a script is tried with other roles, beyond once for each of its ways. */
@@ -213,14 +213,4 @@ function outcomeOf(stall: Stall, step: RaftStep, cast: readonly NodeId[]): Outco
     reason: stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`),
     recurs: stall.recurs,
   };
-}
-
-async function stallOf(work: () => Promise<unknown>): Promise<Stall | undefined> {
-  try {
-    await work();
-    return undefined;
-  } catch (error) {
-    if (error instanceof Stall) return error;
-    throw error;
-  }
 }

@@ -15,7 +15,10 @@ export interface ScriptFaults {
 /** A server may not finish its start without a quorum. The steps must give it one well before that counts as a failure. */
 const LONGEST_START_US = usFromMs(12_000);
 
-/** Pauses, crashes, restarts and removes the nodes of a script, and slows their disks. Steps go on while the probes of those faults are under way. */
+/**
+ * Pauses, crashes, restarts and removes the nodes of a script, and slows their disks. Steps go on while the probes of those
+ * faults are under way.
+ */
 export class Processes {
   private readonly stopped = new Map<NodeId, { readonly kind: FaultKind; readonly injected: Promise<ActiveFault> }>();
   private readonly returning = new Map<NodeId, Promise<void>>();

@@ -31,6 +31,17 @@ export class MissingFeature extends Stall {
   }
 }
 
+/** The stall that has ended the work, if any. */
+export async function stallOf(work: () => Promise<unknown>): Promise<Stall | undefined> {
+  try {
+    await work();
+    return undefined;
+  } catch (error) {
+    if (error instanceof Stall) return error;
+    throw error;
+  }
+}
+
 /** A link that a step uses. */
 export interface Opening extends Link {
   readonly passes: readonly MessagePattern[];

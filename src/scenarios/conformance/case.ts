@@ -1,17 +1,4 @@
-import type { FaultKind, StepSettings } from 'assay/plugin';
-
-/** The rules whose departures the messages can show. They show none from a rule about reads. */
-type CheckedRule =
-  | 'TermMonotonic'
-  | 'RequestVote'
-  | 'HandleRequestVoteRequest'
-  | 'BecomeLeader'
-  | 'AppendEntries'
-  | 'AcceptAppendEntriesRequest'
-  | 'RejectAppendEntriesRequest'
-  | 'AdvanceCommitIndex'
-  | 'CommitByHalf'
-  | 'PersistentBeforeAnswer';
+import type { FaultKind, ScriptSettings, StepSettings } from 'assay/plugin';
 
 /** A situation in which one rule of Raft alone stands between the cluster and a violation. */
 export interface CaseDefinition {
@@ -30,7 +17,7 @@ export interface CaseDefinition {
     | 'Linearizability'
   )[];
   /** The rules of the specification that say the same. It does not pass if the messages show a departure from one. */
-  readonly specifiedBy?: readonly CheckedRule[];
+  readonly specifiedBy?: ScriptSettings['rules'];
   /** Steps in Raft's words, or several ways into the situation. */
   readonly script: string | readonly string[];
   /** The guards and defects of `spec/raft` that it stands for. */

@@ -115,10 +115,8 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
       // A leader that checks its quorum has stepped down by then. S3 stays a term ahead of its next election.
       'S3 times out; hold the pre-vote from S2 to S3; S1 is elected by S2',
     ].map(
-      (
-        way,
-      ) => `${way}; S1 commits 1 with S2; S2 gives up on its leader; release; S3 asks S2 for a vote after its pre-vote
-                then; read at S3 with S2`,
+      (way) => `${way}; S1 commits 1 with S2; S2 gives up on its leader; release
+                S3 asks S2 for a vote after its pre-vote; then; read at S3 with S2`,
     ),
   },
   {

@@ -44,6 +44,7 @@ export {
   parseScripts,
   RAFT_STEPS,
   raftSteps,
+  SCRIPT_RULES,
   type ScriptSettings,
 } from '../../core/contracts/raft-steps.js';
 export * from '../../core/contracts/scenario.js';

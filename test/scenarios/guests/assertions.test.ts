@@ -151,6 +151,11 @@ describe("a guest's own assertions", () => {
     });
   });
 
+  it('make a run unknown if one cannot be read, because it may be broken', async () => {
+    const { record, check } = await runOf({ AT_START: `report('Always', 'false', 'as text')` });
+    expect([record.verdict, check?.summary]).toEqual(['unknown', expect.stringContaining('neither true nor false')]);
+  });
+
   it("go where the adapter's own variable says, and the run says so", async () => {
     const { check } = await runOf({
       ANTITHESIS_SDK_LOCAL_OUTPUT: '/tmp/own',

@@ -92,6 +92,11 @@ it.each([
   expect(await playSteps(server(mistake), steps)).toMatchObject({ verdict, cases: [result] });
 });
 
+it('a rule that no message can depart from is refused, because the script would always pass', async () => {
+  const steps = raftSteps('S2 times out', { rules: ['BecomLeader' as never] });
+  await expect(playSteps(server(), steps)).rejects.toThrow(/must be some of .*BecomeLeader/);
+});
+
 it('Figure 8 finds the size of a batch that is no power of two', async () => {
   const { cases } = await playCase(
     { system: 'tcp-raft', systemOptions: { mistake: 'commits-old-terms', batch: 100 } },
@@ -118,6 +123,13 @@ it.each([
     expect([cases?.[0]?.result, attempts]).toEqual(['not-reached', times]);
   },
 );
+
+it('pre-votes that the mapping lacks rule no case out', async () => {
+  const { cases } = await playSteps(server('unmarked-pre-votes'), caseSteps('late-pre-vote'));
+  expect(cases).toMatchObject([
+    { result: 'not-reached', reason: expect.stringContaining('pre-votes that the mapping') },
+  ]);
+});
 
 it('a script is ruled out only if each of its ways needs a missing feature', async () => {
   const impossible = 'hold the pre-vote from S2 to S3';

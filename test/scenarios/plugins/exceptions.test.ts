@@ -99,12 +99,22 @@ describe('an exception in another part of a plugin names it, with the stack', ()
   });
 
   it('as a warning if the run goes on', async () => {
-    const { checks } = await runWith({ system: { stateDigest: async () => boom() } });
+    const stateDigest: System['stateDigest'] = async (...given) =>
+      given[1] === 'n2' ? boom() : raft.stateDigest?.(...given);
+    const { checks } = await runWith({ system: { stateDigest } });
     expect(checks.find(({ checker: name }) => name === 'plugin-errors')).toMatchObject({
       caveat: 'warning',
       summary: expect.stringMatching(
         /^The system mine threw in stateDigest, \d+ times?: boom, at .*exceptions\.test\.ts:/,
       ),
+    });
+  });
+
+  it('as unknown if no digest could be compared', async () => {
+    const { checks } = await runWith({ system: { stateDigest: async () => boom() } });
+    expect(checks.find(({ checker: name }) => name === 'plugin-errors')).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('The `stateDigest` of system mine could not be checked'),
     });
   });
 

@@ -187,10 +187,16 @@ describe('the logs of etcd as a trace of Raft', () => {
     expect(facts).toMatchObject({ 'logs without their beginning': 'n1' });
   });
 
-  it('stays valid and says so if the logs tell too little', () => {
-    const { verdict, summary } = check(new Map(NODES.map((node) => [node, ['starting']])));
+  const silent = new Map(NODES.map((node) => [node, ['starting']]));
+
+  it('is unknown if whole logs show no step', () => {
+    expect(check(silent)).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('found no step') });
+  });
+
+  it('stays valid and says so if the logs tell too little, because Assay has dropped a part', () => {
+    const { verdict, summary } = check(silent, ['n1']);
     expect(verdict).toBe('valid');
-    expect(summary).toBe(
+    expect(summary).toContain(
       "The servers' logs contain too little information to check them against Raft's specification.",
     );
   });

@@ -1,6 +1,6 @@
 import { areMembers } from '../../history/reported-members.js';
 import { digestsIn } from '../../history/state-digests.js';
-import { AssayError } from '../../kernel/errors.js';
+import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { isObject } from '../../kernel/is-object.js';
 import type { System } from '../system.js';
@@ -59,8 +59,13 @@ export class StatusReader {
       return this.read(withoutBlanks(given), args[1], system.leaderless ? undefined : args[2]) as typeof given;
     };
     const digest: System['stateDigest'] = async (...args) => {
-      const given = await stateDigest?.apply(system, args);
-      return (given && this.digests(given, 'stateDigest')) as typeof given;
+      try {
+        const given = await stateDigest?.apply(system, args);
+        return (given && this.digests(given, 'stateDigest')) as typeof given;
+      } catch (error) {
+        this.note('stateDigest', `an exception: ${messageOf(error)}`, false);
+        throw error;
+      }
     };
     return { ...system, ...(!system.lacksStatus && { status }), ...(stateDigest && { stateDigest: digest }) };
   }

@@ -3,7 +3,7 @@
 //   tcp-raft.cjs ID NODES [MISTAKE [BATCH]]
 //
 // It is correct unless MISTAKE names one of the places below that ask `makes`. With BATCH, a leader begins its term with a
-// no-op, and sends at most so many entries at once.
+// no-op, and sends at most so many entries at once. `unmarked-pre-votes` is no mistake, but a design that the adapter does not map.
 const fs = require('node:fs');
 const http = require('node:http');
 const net = require('node:net');
@@ -66,13 +66,18 @@ function wait() {
   timer = setTimeout(campaign, ELECTION_MS * (1 + Math.random()));
 }
 
-function campaign() {
+function campaign(hasPreVotes = mistake !== 'unmarked-pre-votes') {
   wait();
   if (role === 'leader') return;
+  const request = { type: 'RequestVote', lastLogIndex: last(), lastLogTerm: log.at(-1).term };
+  if (!hasPreVotes) {
+    [role, votes] = ['follower', new Set([me])];
+    return peers.forEach((peer) => send(peer, { ...request, trial: true }));
+  }
   [role, term, vote] = ['candidate', term + 1, makes('no-own-vote') ? null : me];
   votes = new Set(makes('keeps-votes') ? [me, ...votes] : [me]);
   store();
-  for (const peer of peers) send(peer, { type: 'RequestVote', lastLogIndex: last(), lastLogTerm: log.at(-1).term });
+  for (const peer of peers) send(peer, request);
 }
 
 function lead() {
@@ -121,9 +126,10 @@ function apply() {
 }
 
 const HANDLERS = {
-  RequestVote(from, { term: asked, lastLogIndex, lastLogTerm }) {
+  RequestVote(from, { term: asked, lastLogIndex, lastLogTerm, trial }) {
     const byTerm = makes('compares-only-lengths') ? 0 : lastLogTerm - log.at(-1).term;
     const isUpToDate = (byTerm || (makes('compares-only-terms') ? 0 : lastLogIndex - last())) >= 0;
+    if (trial) return { type: 'RequestVoteResponse', voteGranted: asked === term && isUpToDate, trial };
     const voteGranted = asked === term && isUpToDate && ((vote ?? from) === from || makes('votes-twice'));
     if (voteGranted) {
       vote = from;
@@ -132,7 +138,8 @@ const HANDLERS = {
     }
     return { type: 'RequestVoteResponse', voteGranted };
   },
-  RequestVoteResponse(from, { term: given, voteGranted }) {
+  RequestVoteResponse(from, { term: given, voteGranted, trial }) {
+    if (trial) return void (role === 'follower' && voteGranted && isQuorum(votes.add(from).size) && campaign(true));
     const counts = (given === term || makes('counts-old-votes')) && role === 'candidate';
     if (counts && voteGranted && isQuorum(votes.add(from).size + (makes('half-elects') ? 0.5 : 0))) lead();
   },

@@ -54,6 +54,17 @@ describe("a machine's lines in Antithesis's format", () => {
     expect(read(text)).toMatchObject([{ kind: 'unreadable', why }]);
   });
 
+  it.each([
+    [line({ display_type: 'Always', condition: 'false' }), true],
+    ['{"display_type":"Always","condition":false}\n', true],
+    ['{"antithesis_assert":{"display_type":"Always","condition":false,"message":"a "b""}}\n', true],
+    ['{"antithesis_assert":{"display_ty', false],
+    ['{"antithesis_assert":{"display_ty{"antithesis_sdk":{}}\n', false],
+    ['oops\n', false],
+  ])('%s is a whole assertion that cannot be read: %s', (text, isAssertion) => {
+    expect(read(text)).toMatchObject([{ kind: 'unreadable', isAssertion }]);
+  });
+
   it('go on after one that is too long', () => {
     const messages = read('x'.repeat(5 * 2 ** 20), 'x', `x\n${line({ display_type: 'Reachable' })}`);
     expect(messages).toMatchObject([{ why: 'has more than 4 MiB' }, { kind: 'assertion' }]);
