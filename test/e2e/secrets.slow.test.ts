@@ -18,6 +18,7 @@ cd "$(dirname "$0")"
 . ./.env
 cat tls/server.pem .env settings
 echo "started with $* and $JOIN_TOKEN"
+echo "connecting with $DB_PASSWORD and $(cat "$TOKEN_AT")"
 test "$(cat tls/server.pem .env mounted/token | cksum)" = "$(cat sum)"
 test "\${#3}" = 14
 cd /assay/data
@@ -31,7 +32,8 @@ exec "$OLDPWD/keeper" "$1"
     import keeper from '../lib/keeper.ts';
     export default { ...keeper, name: 'guarded', options: keeper.options.extend({ password: z.string() }), node: { ...keeper.node,
       program: new URL('../start.sh', import.meta.url),
-      command: ({ options }) => ({ command: ['start.sh', 'segv', '-p', options.password], env: { JOIN_TOKEN: process.env.JOIN ?? 'none' } }) } };`,
+      command: ({ options }) => ({ command: ['start.sh', 'segv', '-p', options.password], env: { JOIN_TOKEN: process.env.JOIN ?? 'none', TOKEN_AT: 'mounted/token' } }) },
+      status: async (...args) => ({ ...(await keeper.status(...args)), joinToken: process.env.JOIN }) };`,
 };
 
 function textOf(file: string): string {

@@ -11,15 +11,19 @@ type TextKind = 'text' | 'code';
 
 /** No text without one of these has a secret. Most lines of a log end here. */
 const HINT =
-  /pass|secret|token|cred|auth|key|pw|cookie|salt|encrypt|bearer|-u |-user|:\/\/[^\s/]*@|A[KS]IA|gh[pousr]_|_pat_|glpat|xox|sk[-_]|npm_|AIza|eyJ|LS0tLS1|hvs\.|\$[\dy]/i;
+  /pass|secret|token|cred|auth|key|pw|psk|mnemonic|cookie|salt|encrypt|bearer|-u |-user|:\/\/[^\s/]*@|A[KS]IA|gh[pousr]_|_pat_|glpat|xox|sk[-_]|npm_|AIza|eyJ|LS0tLS1|hvs\.|\$[\dy]/i;
 
 /** A header alone, as in a program that parses keys, is no key. Line ends may be escaped, as in JSON. */
 const PRIVATE_KEY =
   /-----BEGIN [A-Z\d ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?:\s|\\[nr]|[\w-]+: [^\n\\]{1,100}){0,99}([A-Za-z\d+/]{40}(?:[A-Za-z\d+/=\s]|\\[nr]){0,20000})/dg;
 
+/** Between a header and its end, a body of any length is a key. */
+const SHORT_PRIVATE_KEY = /PRIVATE KEY-----(?:\r?\n|\\n)([\w+/=-][\w+/=\s-]{3,200}?)(?:\r?\n|\\n)-----END/dg;
+
 /** Secrets that their form gives away. The first group is the secret. */
 const FORMS: readonly RegExp[] = [
   PRIVATE_KEY,
+  SHORT_PRIVATE_KEY,
   // The same in base64, as in a kubeconfig: "PRIVATE KEY-----" at each of the three offsets.
   /(LS0tLS1CRUdJT[A-Za-z\d+/]{0,20}?(?:UFJJVkFURSBLRV|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW)[A-Za-z\d+/=]{40,})/dg,
   /\b((?:A[KS]IA[A-Z\d]{16}\b|AIza[\w-]{35}|(?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk_live_|hvs\.)[\w-]{20,}|sk-[\w-]{32,}|npm_[A-Za-z\d]{36}|AGE-SECRET-KEY-1\w+))/dg,
@@ -67,7 +71,7 @@ export function findSecrets(text: string, kind: TextKind = 'text'): SecretSpan[]
 }
 
 export function hasPrivateKey(text: string): boolean {
-  return text.search(PRIVATE_KEY) >= 0;
+  return text.search(PRIVATE_KEY) >= 0 || text.search(SHORT_PRIVATE_KEY) >= 0;
 }
 
 /** The secrets in the value of a variable or an option: all of it, or parts such as the password of a URL. */

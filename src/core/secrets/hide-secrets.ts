@@ -21,6 +21,11 @@ export function rememberSecrets(secrets: Iterable<string>): void {
   knownPattern = new RegExp(longestFirst.map((each) => each.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('|'), 'g');
 }
 
+/** Whether the text has a value that {@link rememberSecrets} was given. */
+export function hasKnownSecret(text: string): boolean {
+  return knownPattern !== undefined && text.search(knownPattern) >= 0;
+}
+
 /**
  * Replaces the secrets in a text that people read.
  *

@@ -1,5 +1,6 @@
 import { findSecrets, hasPrivateKey } from './find-secrets.js';
-import { hideSecrets } from './hide-secrets.js';
+import { hasKnownSecret } from './hide-secrets.js';
+import { isSecretSetting } from './settings.js';
 
 /** Why a file is a secret, in words that follow its name. */
 export type SecretKind = 'a private key' | 'a file of variables' | 'a file of credentials' | 'contains a secret';
@@ -11,15 +12,21 @@ export const INSTALLED =
 const CODE = /\.([cm]?[jt]sx?|py|rb|pl|pm|php|lua|go|rs|java|exs?|erl|c|h|cc|cpp|md|html|map|proto)$/;
 const EXAMPLE = /\.(example|sample|template|dist)$/;
 
+const CONFIGURATION = /\.(ya?ml|properties|ini|conf|cfg)$/;
+
+/** Such as `key.pem`, `nodekey` and `priv_validator_key.json`. Many protocols store a key without a header that gives it away. */
+const NAMED_KEY =
+  /(?<!pub(lic)?)[/._-]((priv(ate)?|secret|signing|node|server|client|tls|ssl)?keys?|priv(ate)?|jwt)[_-]?\d*(\.(pem|der|bin|hex|b64|dat|txt|json|ya?ml|toml))?$/i;
+
 const BY_NAME: readonly (readonly [RegExp, SecretKind])[] = [
-  [/\/(\.env([._-][^/]*|rc)?|[^/]+\.env)$/, 'a file of variables'],
+  [/\/(\.env([._-][^/]*|rc)?|[^/]+\.env|env\.(local|dev|test|staging|prod(uction)?))$/, 'a file of variables'],
   [
     /(\/(id_(rsa|dsa|ecdsa|ed25519)(_sk)?|ssh_host_\w+_key)|[\w-]\.(key|p8|p12|pfx|ppk|keytab|nk|seed))$/,
     'a private key',
   ],
   [/(?<!trust[^/]*)(\.(jks|jceks)|keystore)$/i, 'a private key'],
   [
-    /(\/(\.(netrc|pgpass|npmrc|pypirc|git-credentials|htpasswd|erlang\.cookie|vault-token)|kubeconfig|\.kube\/config|\.docker\/config\.json)|\.(creds|tfvars|tfstate))$/,
+    /(\/(\.(netrc|pgpass|npmrc|pypirc|git-credentials|erlang\.cookie|vault-token)|\.?htpasswd|kubeconfig|\.kube\/config|\.docker\/config\.json)|\.(creds|tfvars|tfstate))$/,
     'a file of credentials',
   ],
   [
@@ -63,11 +70,34 @@ function kindOfFile(path: string, content: string, isInstalled: boolean): Secret
   const isPublic = CODE.test(path) || EXAMPLE.test(path) || CERTIFICATES.test(content) || content.startsWith('\x7fELF');
   const named = isPublic ? undefined : BY_NAME.find(([pattern]) => pattern.test(path))?.[1];
   if (named && !(isInstalled && named === 'a file of credentials')) return named;
+  if (!isPublic && !isInstalled && NAMED_KEY.test(path)) return 'a private key';
   if (content.includes('\0') || content.length > MOST_TEXT || CERTIFICATES.test(content)) return undefined;
   // Stock configuration files show passwords in their comments.
   const text = isInstalled || path.startsWith('/etc/') ? content.replace(/^\s*[#;].*$/gm, '') : content;
-  const hasSecret = CODE.test(path) || isInstalled ? findSecrets(text, 'code').length > 0 : hideSecrets(text) !== text;
+  const hasSecret = isInstalled
+    ? findSecrets(text, 'code').length > 0
+    : hasKnownSecret(text) || settingsIn(path, text).length > 0;
   return hasSecret ? 'contains a secret' : undefined;
+}
+
+/** The secret values in a small file, which a program that reads it may print. */
+export function secretsOfFile(path: string, content: string): string[] {
+  if (content.includes('\0') || CODE.test(path) || EXAMPLE.test(path)) return [];
+  const found = settingsIn(path, content);
+  const isOneValue = /^[^\s=]+=*\s*$/.test(content) && kindOfFile(path, content, false) !== undefined;
+  return found.length === 0 && isOneValue ? [content.trim()] : found;
+}
+
+function settingsIn(path: string, text: string): string[] {
+  const found = findSecrets(text, CODE.test(path) ? 'code' : 'text').map(({ start, end }) => text.slice(start, end));
+  // Unlike in a log, a value may have several words without quotes.
+  const lines = CONFIGURATION.test(path)
+    ? [...text.matchAll(/^[ \t-]{0,80}([\w.-]+)[ \t]*[:=][ \t]*(\w[^#\r\n]*)/gm)]
+    : [];
+  return [
+    ...found,
+    ...lines.flatMap(([, name = '', value = '']) => (isSecretSetting(name, value.trim()) ? value.trim() : [])),
+  ];
 }
 
 /** In DER, a private key or a PKCS #12 store begins with its version, and a certificate or a public key with a sequence. */

@@ -1,10 +1,10 @@
 /** The last word of a name that holds a password. Some are joined to the word before, as in `PGPASSWORD` and `requirepass`. */
 const PASSWORD =
-  /(passw(or)?ds?|passphrase|passcode|secrets?|credentials?|(api|access|secret|private|master|auth)key)$|^(require|store|key|db|root|admin|user)?pass$|^(masterauth|creds)$/;
+  /(passw(or)?ds?|passphrase|passcode|secrets?|credentials?|(api|access|secret|priv(ate)?|master|auth)key)$|^(require|store|key|db|root|admin|user)?pass$|^(masterauth|creds|psk|mnemonic)$/;
 
 /** The word before `key` if that is no key of a store. */
 const KIND_OF_KEY =
-  /^(api|access|account|secret|private|master|auth|encrypt(ion)?|signing|license|shared|hmac|jwt|session|gossip)$/;
+  /^(api|access|account|secret|priv(ate)?|master|auth|encrypt(ion)?|signing|license|shared|hmac|jwt|session|gossip)$/;
 
 /** Words that may follow, and leave a password a password. */
 const SUFFIX = /^(\d+|base|b|hash|hex|value|data|prod(uction)?|staging|dev|test|old|new)$/;
@@ -33,7 +33,8 @@ export function isSecretSetting(name: string, value: string): boolean {
   const all = wordsOf(name);
   const words = all.slice(0, all.findLastIndex((word) => !SUFFIX.test(word)) + 1);
   const [last = '', before] = words.toReversed();
-  if (LAST_NOT_SECRET.test(last)) return false;
+  // Vault calls a password a `secret_id`.
+  if (LAST_NOT_SECRET.test(last)) return last === 'id' && before === 'secret' && looksRandom(value);
   if (PASSWORD.test(last)) return !(last === 'pass' && !before && /^\d+$/.test(value));
   if (words.some((word) => NOT_SECRET.test(word))) return false;
   if (before !== undefined && /^(pwd|pw)$/.test(last)) return true;

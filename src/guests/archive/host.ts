@@ -67,6 +67,11 @@ export function isInHostQuery(): boolean {
   return asking.getStore() === true;
 }
 
+/** Reads files on which the run does not depend, so that an archive does not get them for that. */
+export function withoutPacking<Result>(read: () => Result): Result {
+  return asking.run(true, read);
+}
+
 /**
  * Asks the machine something that its files alone would not tell another, such as what a compiler makes of a folder.
  *
@@ -85,7 +90,7 @@ export function queryHost<Answer>(what: string, details: unknown, find: () => An
   );
   const key = createHash('sha256').update(question).digest('hex').slice(0, 16);
   if (!manifest) {
-    const answer = asking.run(true, find);
+    const answer = withoutPacking(find);
     const keep = (found: unknown): unknown => {
       onAnswer?.(key, found);
       return found;

@@ -1,5 +1,6 @@
 import { type CrashEvent, provenCrashIn, type RunEvent } from '../../core/history/events.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
+import { eventWithoutSecrets } from './secrets.js';
 
 /**
  * The event without its text for people: errors, notes, the details of probes, and logs. Two runs have the same events
@@ -34,9 +35,10 @@ export function structuredFieldsOf(event: RunEvent): object | undefined {
   }
 }
 
-/** Whether two events of a history differ at most in their text. */
+/** Whether two events of a history differ at most in their text and their secrets. */
 export function haveSameFields(one: RunEvent, other: RunEvent): boolean {
-  return JSON.stringify(structuredFieldsOf(one)) === JSON.stringify(structuredFieldsOf(other));
+  const text = (event: RunEvent) => JSON.stringify(structuredFieldsOf(event));
+  return text(one) === text(other) || text(eventWithoutSecrets(one)) === text(eventWithoutSecrets(other));
 }
 
 function fieldsOfProbe({ confirmed, accepted, hits, forced, refusals, endedTwins }: ProbeResult): object {

@@ -128,7 +128,7 @@ export class Recorder {
     if (fields && fields !== event) this.hash?.add(jsonBytes(fields));
     const stored = file ? eventWithoutSecrets(event) : event;
     const line = eventBytes(stored, this.options.hasOwnSteps);
-    if (fields === event) this.hash?.add(line);
+    if (fields === event) this.hash?.add(stored === event ? line : eventBytes(event, this.options.hasOwnSteps));
     if (!file) return;
     try {
       if (!this.hasFailed) file.write(line);

@@ -22,7 +22,7 @@ describe('a setting', () => {
   it.each([
     ...['DB_PASSWORD', 'PGPASSWORD', 'MYSQL_PWD', 'dbPass', '--requirepass', 'client.secret', 'API_KEY', 'apikey'],
     ...['GITHUB_TOKEN', 'SECRET_KEY_BASE', 'AWS_SECRET_ACCESS_KEY', 'PASSWORD_2', 'RABBITMQ_ERLANG_COOKIE'],
-    'OPENSEARCH_INITIAL_ADMIN_PASSWORD',
+    ...['OPENSEARCH_INITIAL_ADMIN_PASSWORD', 'privkey', 'NODE_PRIV_KEY', 'psk', 'MNEMONIC'],
   ])('named %s is a secret', (name) => {
     expect(isSecretSetting(name, 'madeup')).toBe(true);
   });
@@ -46,7 +46,7 @@ describe('a setting', () => {
   });
 
   it('with a vague name is a secret if its value looks random', () => {
-    expect(isSecretSetting('STRIPE_KEY', RANDOM)).toBe(true);
+    for (const name of ['STRIPE_KEY', 'VAULT_SECRET_ID']) expect(isSecretSetting(name, RANDOM)).toBe(true);
   });
 });
 
@@ -140,6 +140,19 @@ describe('a file', () => {
     ['/p/.env.production', 'A=1'],
     ['/p/db.env', 'A=1'],
     ['/p/gossip.key', 'x'],
+    ['/p/short', '-----BEGIN EC PRIVATE KEY-----\nmadeup\n-----END EC PRIVATE KEY-----\n'],
+    ...[
+      'key.pem',
+      'server-key.pem',
+      'privkey.pem',
+      'nodekey',
+      'priv_validator_key.json',
+      'privatekey0',
+      'n1.priv',
+      'jwt.hex',
+      'htpasswd',
+    ].map((name) => [`/p/${name}`, 'x']),
+    ['/p/app.yml', 'password: several made up words # of the admin'],
     ['/p/store.p12', '\0'],
     ['/home/u/.aws/credentials', 'x'],
     ['/run/secrets/db', 'x'],
@@ -155,6 +168,9 @@ describe('a file', () => {
   it.each([
     ['/p/cert.pem', PUBLIC_PEM],
     ['/p/public.key', PUBLIC_PEM],
+    ...['public_key.bin', 'n1-pub-key.hex', 'keys.go', 'monkey', 'key-value.conf'].map((name) => [`/p/${name}`, 'x']),
+    ['/p/app.yml', 'password_file: my file\ntoken_bucket: 100\npassword: null # none yet'],
+    ['/usr/share/misc/keys.json', '{}'],
     ['/p/public.der', publicKey.export({ type: 'spki', format: 'der' }).toString('latin1')],
     ['/p/truststore.jks', '\0'],
     ['/p/.env.example', 'DB_PASSWORD='],
@@ -169,5 +185,11 @@ describe('a file', () => {
     ['/usr/lib/x86_64-linux-gnu/libgnutls.so.30', `\x7fELF\0${PEM}`],
   ])('%s is packed', (path, content) => {
     expect(secretKindOf(path, [content])).toBeUndefined();
+  });
+
+  it('of code is left out if it has a secret that a node gets', () => {
+    const code = ["const env = { DB_PASSWORD: 'MadeUpWithoutDigits' };"];
+    rememberSecrets(['MadeUpWithoutDigits']);
+    expect(secretKindOf('/p/systems/db.ts', code)).toBe('contains a secret');
   });
 });
