@@ -16,6 +16,7 @@ import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
 import type { SearchOptions } from '../loop/search.js';
 import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { DrawRanges } from './draw-ranges.js';
+import { hasFixedPeers } from './fixed-peers.js';
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
 export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'> {
@@ -60,6 +61,7 @@ export class TargetSystem {
   readonly unstartedSizes = new Set<number>();
   private groups: (readonly [Workload, ...Workload[]])[] | undefined;
   private areCrashesLimited: boolean | undefined;
+  private arePeersFixed: boolean | undefined;
 
   constructor(
     readonly givenOptions: GivenOptions,
@@ -197,8 +199,14 @@ export class TargetSystem {
       (this.givenOptions.nodes ?? this.givenOptions.withTraitors) === undefined &&
       takesAnySize &&
       !this.givenOptions.keepsSize &&
-      !keepsSize(this.system)
+      !keepsSize(this.system) &&
+      !this.hasFixedPeers
     );
+  }
+
+  private get hasFixedPeers(): boolean {
+    this.arePeersFixed ??= hasFixedPeers(this.system, this.chosenOptions());
+    return this.arePeersFixed;
   }
 
   /** Why no run of the campaign may have so many nodes. Undefined if a run that needs them gets them. */
@@ -208,7 +216,9 @@ export class TargetSystem {
     if (withTraitors !== undefined && nodes !== this.system.defaultNodes)
       return 'your number of traitors suits one size';
     if (this.unstartedSizes.has(nodes)) return 'the cluster does not start in that size';
-    return whyAdapterForbidsSize(this.system, nodes);
+    const forbidden = whyAdapterForbidsSize(this.system, nodes);
+    if (forbidden || nodes === this.system.defaultNodes || !this.hasFixedPeers) return forbidden;
+    return "the adapter's `command` has a fixed list of peers; build it from `nodes`, or set `mostNodes` if others can join";
   }
 
   /** The sizes of random runs. One is repeated to make it more likely. */
