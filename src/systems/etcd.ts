@@ -10,7 +10,6 @@ import { etcdImage, programOf, readRelease, releases } from './etcd/releases.js'
 import { readStateDigest } from './etcd/state-digest.js';
 import { readStatus } from './etcd/status.js';
 import { moveLeader } from './etcd/transfer.js';
-import { WAL_FILES } from './etcd/write-ahead-log.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownServerOptions } from './shared/own-server.js';
@@ -123,7 +122,7 @@ export default defineSystem({
     peerPorts: [PEER_PORT],
     keepsConnections: true,
     dataFolder: '/assay/data',
-    checksummedFiles: WAL_FILES,
+    checksummedFiles: '/assay/data/etcd/member/wal/*.wal',
     // etcd, its Raft, and bbolt, which would not count by itself.
     packages: ['go.etcd.io', 'main'],
     command(context) {
@@ -208,6 +207,3 @@ export default defineSystem({
     logSteps: readLogSteps,
   },
 });
-
-/** For adapters that build on this one. Our own runs save no write-ahead logs, because the messages show the same steps. */
-export const FIELDS_FOR_COPIES = { dataFiles: [WAL_FILES] };

@@ -8,11 +8,10 @@
  * ```
  */
 
-import builtInEtcd, { FIELDS_FOR_COPIES as ETCD_FIELDS } from './etcd.js';
+import builtInEtcd from './etcd.js';
 import builtInEtcdRaft from './etcd-raft.js';
 import builtInHashicorpRaft from './hashicorp-raft.js';
-import basicNats from './nats/basic.js';
-import builtInNats, { FIELDS_FOR_COPIES as NATS_FIELDS } from './nats.js';
+import builtInNats from './nats.js';
 import builtInOpenraft from './openraft.js';
 import builtInRatis from './ratis.js';
 import builtInRedis from './redis.js';
@@ -29,6 +28,7 @@ export { raftJudges } from './maelstrom/raft/judges.js';
 export { default as maelstrom } from './maelstrom.js';
 export { default as mariadb } from './mariadb.js';
 export { default as multiraft } from './multiraft.js';
+export { default as nats } from './nats/basic.js';
 export { default as parallelRaft } from './parallel-raft.js';
 export { default as pbft } from './pbft.js';
 export { default as pysyncobj } from './pysyncobj.js';
@@ -56,11 +56,9 @@ function asBase<BuiltIn extends { readonly offers: readonly string[] }>(system: 
   return { ...system, offers: system.offers.filter((offer) => !NOT_INHERITED.includes(offer)) };
 }
 
-export const etcd: typeof builtInEtcd = { ...asBase(builtInEtcd), ...ETCD_FIELDS };
-export const nats: typeof basicNats = { ...basicNats, ...NATS_FIELDS };
-export const fullNats: typeof builtInNats = { ...asBase(builtInNats), ...NATS_FIELDS };
-
+export const etcd = asBase(builtInEtcd);
 export const etcdRaft = asBase(builtInEtcdRaft);
+export const fullNats = asBase(builtInNats);
 export const fullZookeeper = asBase(builtInZookeeper);
 export const hashicorpRaft = asBase(builtInHashicorpRaft);
 export const openraft = asBase(builtInOpenraft);

@@ -2,7 +2,6 @@ import { type ContainerNode, defineSystem, flag } from 'assay/plugin';
 import basic, { ALWAYS_SYNC, BINARY, CONFIG_FILE, clusterFlags } from './nats/basic.js';
 import { bucketQuorum, createBucket } from './nats/bucket.js';
 import { natsClient } from './nats/client.js';
-import { readLogSteps } from './nats/log-steps.js';
 import { MAINTENANCE_ACTIONS, runMaintenance } from './nats/maintenance.js';
 import { changeMembers, OPERATOR_LOGIN } from './nats/membership.js';
 import { nameFile } from './nats/names.js';
@@ -72,6 +71,3 @@ export default defineSystem({
     upgrades: releases.upgrades,
   },
 });
-
-/** For adapters that build on this one. Our own runs read no steps from the logs, because the messages show the same. */
-export const FIELDS_FOR_COPIES = { logSteps: readLogSteps };

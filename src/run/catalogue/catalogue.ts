@@ -41,7 +41,6 @@ import {
   SINGULAR_OF_KIND,
   scenarioFiles,
   stem,
-  systemForRuns,
   systemWithOptions,
 } from './plugin-files.js';
 
@@ -287,7 +286,7 @@ export function findPlugin<T>(what: string, name: string, from: ReadonlyMap<stri
 }
 
 /**
- * Looks up a system as a run uses it, and computes those of its fields that depend on the options.
+ * Looks up a system, and computes those of its fields that depend on the options.
  *
  * @throws AssayError as {@link findPlugin} does; `bad-option` if a field depends on options that are not valid
  */
@@ -295,7 +294,7 @@ export function findSystem(
   run: { readonly system: string; readonly systemOptions?: RunOptions['systemOptions'] | undefined },
   { systems }: Pick<Catalogue, 'systems'>,
 ): System {
-  const system = systemForRuns(findPlugin('system', run.system, systems));
+  const system = findPlugin('system', run.system, systems);
   const parse = () => parseOptions(`system ${system.name}`, system.options, run.systemOptions ?? {});
   const bin = givenBin(system, run.systemOptions);
   // Wrong options are reported when a run is planned.

@@ -83,22 +83,6 @@ const offered = new WeakMap<Plugin, System>();
 /** The system from which {@link systemWithOptions} made a copy. */
 const originals = new WeakMap<object, object>();
 
-/** For a built-in system with `FIELDS_FOR_COPIES`, the system without them. */
-const forRuns = new WeakMap<System, System>();
-
-/** A built-in system has some fields only for programs that read or copy it. Its own runs do without them. */
-export function systemForRuns(system: System): System {
-  return forRuns.get(system) ?? system;
-}
-
-function withFieldsForCopies(system: System, fields: Partial<System> | undefined): System {
-  if (!fields) return system;
-  const whole = { ...system, ...fields };
-  forRuns.set(whole, system);
-  originals.set(system, whole);
-  return whole;
-}
-
 /** The system as it is with these parsed options, and with `--bin`. It counts as coming from the same file. */
 export function systemWithOptions(system: System, options: unknown, bin?: string): System {
   const computed = withRoomForTraitors(withOptions(system, options), options);
@@ -140,11 +124,8 @@ export function isPartOfBuiltIn(part: unknown, name: string): boolean {
 export async function loadPlugin(path: string, kind: FileKind): Promise<Plugin> {
   for (const [plugin, file] of sources) if (file === path) return plugin as Plugin;
   let exported: unknown;
-  let forCopies: Partial<System> | undefined;
   try {
-    const module = await importModule(path, { isBuiltIn: isBuiltInFile(path) });
-    exported = module.default;
-    if (isBuiltInFile(path)) forCopies = module.FIELDS_FOR_COPIES as typeof forCopies;
+    exported = (await importModule(path, { isBuiltIn: isBuiltInFile(path) })).default;
     // An adapter may export a plain object.
     if (kind === 'systems' && ['node', 'client'].some((field) => field in Object(exported)))
       exported = defineSystem(exported as SystemDefinition);
@@ -153,8 +134,7 @@ export async function loadPlugin(path: string, kind: FileKind): Promise<Plugin> 
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
   const written = kind === 'scenarios' ? asScenario(exported, path) : asPlugin(exported, path, kind);
-  const asOffered = (): System => withFieldsForCopies(withBinOption(written as System), forCopies);
-  const plugin = kind === 'systems' ? getOrAdd(offered, written, asOffered) : written;
+  const plugin = kind === 'systems' ? getOrAdd(offered, written, () => withBinOption(written as System)) : written;
   // Keep the first file: a user's file may re-export a built-in plugin, which still counts as built in.
   for (const each of [plugin, written]) if (!sources.has(each)) sources.set(each, path);
   return plugin;

@@ -22,7 +22,7 @@ import {
 } from '../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
-import { fileOf, isBuiltInFile, systemForRuns, systemWithOptions } from '../catalogue/plugin-files.js';
+import { fileOf, isBuiltInFile, systemWithOptions } from '../catalogue/plugin-files.js';
 import { partsOf } from '../combined/combined-workload.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { mostFaultyFor } from './most-faulty.js';
@@ -64,7 +64,7 @@ export interface RunPlan {
  * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
  */
 export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
-  const adapter = systemForRuns(findPlugin('system', given.system, catalogue.systems));
+  const adapter = findPlugin('system', given.system, catalogue.systems);
   const schema = adapter.options;
   const options = { ...given, systemOptions: withImpliedOptions(schema, given.systemOptions, originOfOptions(given)) };
   const system = findSystem(options, catalogue);

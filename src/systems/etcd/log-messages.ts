@@ -26,10 +26,9 @@ export type LogMessage =
       /** The node's own term, which it may have entered because of the request. */
       readonly term: number;
       readonly vote: NodeId | null | undefined;
-      /** Undefined if the node may have lost the end of its log in a crash. */
-      readonly end: LogEnd | undefined;
+      readonly end: LogEnd;
     }
-  | { readonly is: 'asks'; readonly voter: NodeId | undefined; readonly term: number; readonly end: LogEnd | undefined }
+  | { readonly is: 'asks'; readonly voter: NodeId | undefined; readonly term: number; readonly end: LogEnd }
   | { readonly is: 'answer'; readonly voter: NodeId | undefined; readonly term: number; readonly granted: boolean }
   | { readonly is: 'higher-term'; readonly type: string; readonly sender: NodeId | undefined; readonly term: number }
   | { readonly is: 'leader'; readonly leader: NodeId | undefined; readonly term: number };

@@ -1,7 +1,5 @@
-import type { DataFile, LogStep, LogSteps, NodeId } from 'assay/plugin';
+import type { LogStep, LogSteps, NodeId } from 'assay/plugin';
 import { type LogEnd, type LogMessage, memberNames, readLogLine } from './log-messages.js';
-import { WalSteps } from './wal-steps.js';
-import { readWriteAheadLog } from './write-ahead-log.js';
 
 interface Line {
   readonly number: number;
@@ -20,12 +18,11 @@ const OF_LEADERS: readonly string[] = ['MsgApp', 'MsgHeartbeat', 'MsgSnap'];
 
 /**
  * Reads Raft steps from etcd's logs, which are JSON lines of level `info`. They show every role change and vote, and what
- * no message shows: the state that a member recovers at each start. If the adapter's `dataFiles` names the write-ahead
- * logs, entries and commit indexes come from those.
+ * no message shows: the state that a member recovers at each start.
  */
 export function readLogSteps(
   logs: ReadonlyMap<NodeId, readonly string[]>,
-  { nodes, files }: { readonly nodes: readonly NodeId[]; readonly files: ReadonlyMap<NodeId, readonly DataFile[]> },
+  { nodes }: { readonly nodes: readonly NodeId[] },
 ): LogSteps {
   const names = memberNames(logs);
   const named = new Set(names.values());
@@ -39,37 +36,15 @@ export function readLogSteps(
     read.set(node, told);
   }
   const sent = sentVotes(read);
-  const wals = walsOf(read, files, names);
   return {
     recorded: [
       ...(['starts', 'roles'] as const),
       // Claim that all votes are recorded only if every member's log is there. Without a member's log, its id is
       // unknown, and so are its votes.
       ...(nodes.every((node) => named.has(node)) ? (['votes'] as const) : []),
-      ...(nodes.every((node) => wals.has(node)) ? (['appends'] as const) : []),
     ],
-    steps: [...read].flatMap(([node, lines]) => stepsOf(node, lines, sent, wals.get(node))),
+    steps: [...read].flatMap(([node, lines]) => stepsOf(node, lines, sent)),
   };
-}
-
-/** The members' write-ahead logs. Empty if one of them is missing or incomplete. */
-function walsOf(
-  logs: ReadonlyMap<NodeId, readonly Line[]>,
-  files: ReadonlyMap<NodeId, readonly DataFile[]>,
-  names: ReadonlyMap<string, NodeId>,
-): ReadonlyMap<NodeId, WalSteps> {
-  const wals = new Map<NodeId, WalSteps>();
-  for (const [node, lines] of logs) {
-    const parts = files.get(node) ?? [];
-    const [first] = parts;
-    if (first === undefined) return new Map();
-    const starts = lines.flatMap(({ message }) => (message.is === 'started' ? [message] : []));
-    const records = readWriteAheadLog(parts.map(({ bytes }) => bytes));
-    const wal = new WalSteps({ node, file: first.path }, records, names, starts);
-    if (!wal.isWhole) return new Map();
-    wals.set(node, wal);
-  }
-  return wals;
 }
 
 /** A vote: who voted, in which term, for whom. */
@@ -109,12 +84,7 @@ function votesFor(node: NodeId, message: LogMessage): { candidate: NodeId; term:
   return message.candidate === undefined ? undefined : { candidate: message.candidate, term: message.term };
 }
 
-function stepsOf(
-  node: NodeId,
-  lines: readonly Line[],
-  sent: ReadonlySet<string>,
-  wal: WalSteps | undefined,
-): LogStep[] {
+function stepsOf(node: NodeId, lines: readonly Line[], sent: ReadonlySet<string>): LogStep[] {
   // Find the last line on which each vote is cast, because only that one is certainly durable. A node that crashes
   // before its sync may cast the same vote again after the restart.
   const lastCast = new Map<string, number>();
@@ -124,46 +94,30 @@ function stepsOf(
   }
   const steps: LogStep[] = [];
   let isStarting = false;
-  for (const [position, { number: line, message }] of lines.entries()) {
+  for (const { number: line, message } of lines) {
     if (message.is === 'starting') isStarting = true;
     if (message.is === 'started') isStarting = false;
     // Skip lines until `started`: a starting process logs "became follower" before the state that it recovered.
     if (isStarting) continue;
     const at = { node, line };
-    if (wal === undefined) {
-      steps.push(...stepsIn(message, at));
-    } else if (message.is === 'started') {
-      const { before, lost } = wal.start(message);
-      steps.push(...before, ...stepsIn(message, at, lost));
-    } else {
-      const follows = lines.slice(position + 1, position + 4).map((next) => next.message);
-      steps.push(...wal.before(message, follows));
-      const isKnown = !('end' in message) || message.end === undefined || wal.endsAt(message.end);
-      steps.push(...stepsIn(isKnown ? message : { ...message, end: undefined }, at));
-    }
+    steps.push(...stepsIn(message, at));
     const vote = votesFor(node, message);
     if (vote === undefined) continue;
     const { candidate: votedFor, term } = vote;
     const key = voteOf(node, term, votedFor);
     if (sent.has(key) && lastCast.get(key) === line) steps.push({ ...at, name: 'Durable', term, votedFor });
   }
-  return [...steps, ...(wal?.rest() ?? [])];
+  return steps;
 }
 
-/** @param lostEntries whether the process starts with a shorter log than the write-ahead log has */
-function stepsIn(message: LogMessage, at: Pick<LogStep, 'node' | 'line'>, lostEntries = false): LogStep[] {
+function stepsIn(message: LogMessage, at: Pick<LogStep, 'node' | 'line'>): LogStep[] {
   switch (message.is) {
     case 'starting':
       return [];
     case 'started': {
       const { term, commitIndex, lastIndex } = message;
       return [
-        {
-          ...at,
-          name: 'InitState',
-          term,
-          ...(lostEntries && { snapshotIndex: 0, log: Array.from({ length: lastIndex }, () => ({})) }),
-        },
+        { ...at, name: 'InitState', term },
         { ...at, name: 'State', role: 'follower', term, commitIndex, lastIndex },
       ];
     }
@@ -201,6 +155,6 @@ function stepsIn(message: LogMessage, at: Pick<LogStep, 'node' | 'line'>, lostEn
   }
 }
 
-function lastLog(end: LogEnd | undefined) {
-  return end && { lastLogIndex: end.lastIndex, lastLogTerm: end.lastTerm };
+function lastLog(end: LogEnd): { lastLogIndex: number; lastLogTerm: number } {
+  return { lastLogIndex: end.lastIndex, lastLogTerm: end.lastTerm };
 }
