@@ -67,11 +67,10 @@ for (const program of Object.values(manifest.bin)) chmodSync(program, 0o755);
 /** The known bugs of the reference protocols, ready to load without the sources (src/consensus/patches/README.md). */
 async function precompiledPatches() {
   const { precompile } = await source('consensus/patches/compiled-modules.ts');
-  const { FORMER_HOOKS_PATCH } = await source('consensus/patches/former-hooks.ts');
   const lists = readdirSync('src/consensus/mutants').filter((name) => name.endsWith('.ts'));
   const mutants = await Promise.all(lists.map((name) => source(`consensus/mutants/${name}`)));
   const patches = mutants.flatMap((module) => Object.values(module).flat()).map(({ patch }) => patch);
-  return precompile(pathToFileURL('./'), [...patches, FORMER_HOOKS_PATCH]);
+  return precompile(pathToFileURL('./'), patches);
 }
 
 /** The licences of the packages that a bundle contains, as they require. */

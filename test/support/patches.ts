@@ -2,7 +2,6 @@ import { MULTI_RAFT_MUTANTS } from '../../src/consensus/mutants/multiraft.js';
 import { PARALLEL_RAFT_MUTANTS } from '../../src/consensus/mutants/parallel-raft.js';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { RAFT_MUTANTS } from '../../src/consensus/mutants/raft.js';
-import { FORMER_HOOKS_PATCH } from '../../src/consensus/patches/former-hooks.js';
 import type { PatchedMutant } from '../../src/core/contracts/mutant.js';
 
 export const ALL_MUTANTS: readonly PatchedMutant[] = [
@@ -11,9 +10,6 @@ export const ALL_MUTANTS: readonly PatchedMutant[] = [
   ...PARALLEL_RAFT_MUTANTS,
   ...MULTI_RAFT_MUTANTS,
 ];
-
-/** Every patch that Assay has. */
-export const ALL_PATCHES = [...ALL_MUTANTS, { name: 'the former hooks', patch: FORMER_HOOKS_PATCH }];
 
 /** One patch with the bugs of all these mutants. Undefined without any. */
 export function patchWith(...names: readonly string[]): string | undefined {

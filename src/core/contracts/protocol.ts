@@ -14,7 +14,7 @@ import type { TraitorPlan } from '../ports/traitors.js';
  * @typeParam Message type of the messages between nodes: JSON values that never change once sent
  * @typeParam Step type of the steps that the node records; default: any
  */
-export interface Protocol<Message, Step extends TraceStep = TraceStep> extends FormerHooks<Message, Step> {
+export interface Protocol<Message, Step extends TraceStep = TraceStep> {
   /** Called once per process, before any `step`. `recovered` has the records from disk, in the order of writing. */
   start(recovered: readonly DurableRecord[], nowUs: Micros): Effect<Message, Step>[];
   step(input: Input<Message>, nowUs: Micros): Effect<Message, Step>[];
@@ -41,28 +41,6 @@ export interface Protocol<Message, Step extends TraceStep = TraceStep> extends F
    */
   changeMembership?(id: number, change: MembershipChange, nowUs: Micros): Effect<Message, Step>[];
 }
-
-/**
- * Deprecated hooks that users' protocols may still have. Such a protocol gets a patched host, which calls them
- * (src/consensus/patches).
- */
-export interface FormerHooks<Message = unknown, Step extends TraceStep = TraceStep> {
-  /** @deprecated Whether the host should have this bug. Called at each point where the bug would have an effect. */
-  hasDiskBug?(bug: DiskBug): boolean;
-  /** @deprecated What the node does after a failed write. Undefined: it ends, as a correct node does. */
-  surviveFailedWrite?(nowUs: Micros): Effect<Message, Step>[] | undefined;
-  /** @deprecated `nowUs` follows the wall clock, which may jump. */
-  readonly readsWallClock?: boolean;
-}
-
-/** @deprecated A bug in how the host uses its disk, for {@link FormerHooks}. */
-export type DiskBug =
-  /** After a failed write, the node continues as if the write had succeeded. */
-  | 'ignoresFailedWrites'
-  /** A damaged record counts as the end of the log. */
-  | 'cutsDamagedLog'
-  /** A damaged record is used as it is. */
-  | 'skipsChecksums';
 
 export type Input<Message> =
   | { readonly kind: 'receive'; readonly from: NodeId; readonly message: Message }

@@ -51,6 +51,12 @@ it('a frozen system keeps its fields while its exceptions are watched', async ()
   expect(verdict).toBe('valid');
 });
 
+it('a node with a hook that is gone is refused, and not blamed for a crash', async () => {
+  const { verdict, error } = await runWith(withNode((protocol) => Object.assign(protocol, { readsWallClock: true })));
+  expect(verdict).toBe('unknown');
+  expect(error).toMatchObject({ code: 'plugin', message: expect.stringContaining('`readsWallClock`') });
+});
+
 describe("an exception in a user's node is its crash", () => {
   it.each<[string, (protocol: Protocol<unknown>) => unknown]>([
     ['create', boom],

@@ -3,10 +3,8 @@ import { createHost } from '../../../../src/consensus/node/create-host.js';
 import type { Host, HostPorts } from '../../../../src/consensus/node/host.js';
 import { encodeRecord, WAL_FILE } from '../../../../src/consensus/node/wal.js';
 import type {
-  DiskBug,
   DurableRecord,
   Effect,
-  FormerHooks,
   Input,
   Protocol,
   ProtocolStatus,
@@ -200,32 +198,6 @@ describe('the node host', () => {
     expect(bench.fatal?.message).toBe('EIO');
     bench.receive('n2', 'again');
     expect(bench.take()).toEqual([]);
-  });
-
-  it("still asks the deprecated hooks of a user's protocol", () => {
-    const writing: Step = (input) => (input.kind === 'receive' ? [persist(1, [send('n2', 'durable')])] : []);
-    const afterFailedSync = (hooks: FormerHooks) => {
-      const bench = new Bench(writing, [], hooks).booted();
-      bench.receive('n2', 'go');
-      bench.take();
-      bench.syncs[0]?.(new Error('EIO'));
-      return bench.fatal?.message ?? bench.take();
-    };
-    expect(afterFailedSync({ hasDiskBug: () => false })).toBe('EIO');
-    expect(afterFailedSync({ hasDiskBug: (bug) => bug === 'ignoresFailedWrites' })).toEqual(['send n2 durable']);
-    const surviveFailedWrite = (nowUs: number) => [send('n2', `at ${nowUs}`)];
-    expect(afterFailedSync({ surviveFailedWrite })).toContain('send n2 at 0');
-    expect(afterFailedSync({ surviveFailedWrite, readsWallClock: true })).toContain('send n2 at 1000000');
-
-    const recoveredWith = (name: DiskBug) => {
-      const bench = new Bench(writing, [], { hasDiskBug: (bug) => bug === name });
-      const damaged = encodeRecord({ a: 2 });
-      damaged.write('3', damaged.length - 2);
-      bench.file = Buffer.concat([encodeRecord({ a: 1 }), damaged]);
-      return bench.booted().recovered;
-    };
-    expect(recoveredWith('cutsDamagedLog')).toEqual([{ a: 1 }]);
-    expect(recoveredWith('skipsChecksums')).toEqual([{ a: 1 }, { a: 3 }]);
   });
 
   it('ends if the protocol throws', () => {

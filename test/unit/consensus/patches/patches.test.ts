@@ -6,7 +6,7 @@ import { markAsPatched } from '../../../../src/consensus/patches/effects.js';
 import { loadPatched } from '../../../../src/consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS } from '../../../../src/consensus/raft/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { ALL_MUTANTS, ALL_PATCHES, patchWith } from '../../../support/patches.js';
+import { ALL_MUTANTS, patchWith } from '../../../support/patches.js';
 
 const ROOT = new URL('../../../../', import.meta.url);
 const read = (file: string): string => readFileSync(new URL(file, ROOT), 'utf8');
@@ -32,7 +32,7 @@ describe('a patch', () => {
 });
 
 describe('the known bugs', () => {
-  it.each(ALL_PATCHES)('$name applies to the source and changes it', ({ patch }) => {
+  it.each(ALL_MUTANTS)('$name applies to the source and changes it', ({ patch }) => {
     const texts = applyPatch(patch, read);
     expect(texts.size).toBeGreaterThan(0);
     for (const [file, text] of texts) expect(text).not.toBe(read(file));

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
 import { applyPatch } from '../../../../src/consensus/patches/apply.js';
-import { ALL_PATCHES } from '../../../support/patches.js';
+import { ALL_MUTANTS } from '../../../support/patches.js';
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 const DECLARATION = '\ndeclare function tookEffect(protocol?: object): true;\n';
@@ -32,7 +32,7 @@ function errorsOf(patch: string): string[] {
     .map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'));
 }
 
-it.each(ALL_PATCHES)('the source with $name has no type error', ({ patch }) => {
+it.each(ALL_MUTANTS)('the source with $name has no type error', ({ patch }) => {
   expect(errorsOf(patch)).toEqual([]);
 });
 
