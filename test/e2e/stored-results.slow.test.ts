@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { countRuns } from '../../src/results/verdict/tally.js';
 import { REVISION } from '../../src/run/record/corrections.js';
 import { ELSEWHERE, HERE } from '../support/platform.js';
 import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
@@ -20,8 +21,6 @@ function newest(results: string, name: string) {
   );
   return JSON.parse(readFileSync(join(results, id ?? '', name), 'utf8'));
 }
-
-const sum = (runs: Record<string, number>) => Object.values(runs).reduce((all, each) => all + each);
 
 it('a replay says that a stored run had another architecture', async () => {
   const folder = temporaryFolder();
@@ -98,26 +97,26 @@ describe('what 0b95538 stored', () => {
       folder,
       `hunt raft --resume ${HUNT} --runs 1 --jobs 1 --results hunt-failed`.split(' '),
     );
-    const { runs, failures } = newest(join(folder, 'hunt-failed'), 'hunt.json');
-    expect(sum(runs)).toBe(13);
+    const { tally, failures } = newest(join(folder, 'hunt-failed'), 'campaign.json');
+    expect(countRuns(tally)).toBe(13);
     expect(failures[0]).toMatchObject({ rule: 'VoteOnce', place: 'Vote', firstRun: 2, story: { runId: STORY } });
     expect(exitCode).toBe(1);
   });
 
-  async function resumed(command: string, results: string, file: string) {
+  async function resumed(command: string, results: string) {
     const folder = await stored();
     const line = `${command} raft --resume latest --runs 2 --jobs 1 --results ${results}`;
     // An exploration continues only with the very runs that it has stored.
     const { exitCode } = await quickAssay(folder, line.split(' '), command === 'explore' ? UNSHIFTED : {});
-    return { exitCode, runs: sum(newest(join(folder, results), file).runs) };
+    return { exitCode, runs: countRuns(newest(join(folder, results), 'campaign.json').tally) };
   }
 
   it('has a valid hunt that is resumed', async () => {
-    expect(await resumed('hunt', 'hunt-valid', 'hunt.json')).toEqual({ exitCode: 0, runs: 66 + 2 });
+    expect(await resumed('hunt', 'hunt-valid')).toEqual({ exitCode: 0, runs: 66 + 2 });
   });
 
   it('has an exploration that is resumed', async () => {
-    expect(await resumed('explore', 'exploration', 'exploration.json')).toEqual({ exitCode: 2, runs: 20 + 2 });
+    expect(await resumed('explore', 'exploration')).toEqual({ exitCode: 2, runs: 20 + 2 });
   });
 
   it.each([

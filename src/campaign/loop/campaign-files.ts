@@ -86,7 +86,6 @@ export function writeCampaign(
   const record = judgeCampaign(draft, rules, store);
   const asJson = (content: object): string => `${JSON.stringify(content, null, record.hunt ? 0 : 2)}\n`;
   folder.write(CAMPAIGN_FILES.json, asJson(record));
-  if (rules.file) folder.write(rules.file.name, asJson(rules.file.of(record)));
   folder.write(CAMPAIGN_FILES.html, renderCampaignHtml(record));
   folder.write(CAMPAIGN_FILES.junit, campaignJunit(record));
   folder.write(CAMPAIGN_FILES.summary, renderSummary(record));

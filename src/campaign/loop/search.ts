@@ -142,7 +142,7 @@ export function initialSearchRecord(
   };
 }
 
-/** The fields that `hunt.json` and `exploration.json` share. Older versions wrote only these files, and scripts read them. */
+/** The fields that hunts and explorations share in the output of `--json`, and in the files of older versions. */
 export const searchFileSchema = campaignRecordSchema
   .pick({
     format: true,

@@ -76,8 +76,6 @@ export interface CampaignRules {
    * @param isWhole whether no shard is missing
    */
   merge?(shards: readonly CampaignRecord[], isWhole: boolean): Partial<CampaignRecord>;
-  /** An additional file to write into the campaign's folder: its name, and a function that gives its content. */
-  readonly file?: { readonly name: string; of(record: CampaignRecord): object };
 }
 
 /** Builds the `propose` function of a turn with a single run. */

@@ -28,7 +28,6 @@ import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
 import { KNOWN_FAILURES_FILE } from '../../results/store/known-failures.js';
-import { HUNT_FILE } from '../../results/store/results.js';
 import { describeRestarts, describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
@@ -332,7 +331,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
       colours.dim(`  The report lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     pages[1],
     !isBrief && acceptance && colours.dim(acceptance),
-    verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
+    verbose && record.hunt && `Record: ${shortPath(`${folder}/${CAMPAIGN_FILES.json}`)}`,
     !isBrief && continuation && `Continue: ${continuation}`,
     verbose && `Repeat: ${record.command}`,
     ...(isHunt ? nextStepLines(record, results, continuation) : []),

@@ -4,6 +4,7 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  readFileSync,
   readlinkSync,
   renameSync,
   rmSync,
@@ -24,6 +25,7 @@ import { type RunRecord, runRecordSchema } from './run-record.js';
 export { HISTORY_FILE, RUN_RECORD_FILE, TRACE_FILE } from '../../core/reading/recorded-file.js';
 
 const CAMPAIGN_FILE = 'campaign.json';
+/** Older versions stored a hunt or an exploration only in these files. Assay reads them, and writes neither. */
 export const HUNT_FILE = 'hunt.json';
 export const EXPLORATION_FILE = 'exploration.json';
 const EXAMPLE_FILE = 'example.txt';
@@ -99,13 +101,23 @@ const LIST_RUNS = '`assay serve` lists all runs.';
 /** What a folder of the store can hold: a run, a campaign, a hunt. */
 export interface ResultKind {
   readonly noun: string;
-  /** The file that every such folder has. */
+  /** The file that marks such a folder. */
   readonly file: string;
+  /** A campaign with this profile is of the kind too, without that file. */
+  readonly profile?: string;
   /** The command that makes one. */
   readonly command: string;
 }
 
 const RUNS: ResultKind = { noun: 'run', file: RUN_RECORD_FILE, command: 'run' };
+
+function isOfKind(folder: string, { file, profile }: ResultKind): boolean {
+  if (existsSync(join(folder, file))) return true;
+  const record = join(folder, CAMPAIGN_FILE);
+  if (profile === undefined || !existsSync(record)) return false;
+  // A damaged record counts, so that it is reported, and `latest` does not silently mean an older campaign.
+  return (tryOrUndefined(() => JSON.parse(readFileSync(record, 'utf8')).profile) ?? profile) === profile;
+}
 
 /** The folder of all results: a sub-folder for each run and campaign, and `latest`, a link to the newest. */
 export class ResultsStore {
@@ -157,8 +169,8 @@ export class ResultsStore {
    */
   open(name: string, kind: ResultKind = RUNS): RunFolder {
     const asPath = resolve(name);
-    if (existsSync(join(asPath, kind.file))) return new RunFolder(asPath);
-    if (existsSync(asPath) && existsSync(join(dirname(asPath), kind.file))) return new RunFolder(dirname(asPath));
+    if (isOfKind(asPath, kind)) return new RunFolder(asPath);
+    if (existsSync(asPath) && isOfKind(dirname(asPath), kind)) return new RunFolder(dirname(asPath));
     // After a campaign, the link is that campaign. It still names the newest run for a command that needs a run.
     const link = [asPath, dirname(asPath)].find(
       (path) => basename(path) === 'latest' && existsSync(join(path, CAMPAIGN_FILE)),
@@ -206,8 +218,8 @@ export class ResultsStore {
     return tryOrUndefined(() => basename(readlinkSync(join(this.path, 'latest'))));
   }
 
-  private all({ file }: ResultKind): string[] {
-    return this.names().filter((each) => existsSync(join(this.path, each, file)));
+  private all(kind: ResultKind): string[] {
+    return this.names().filter((each) => isOfKind(join(this.path, each), kind));
   }
 
   /** Points `latest` to the newest folder, after its target was deleted. */

@@ -239,6 +239,19 @@ it('a hunt that is resumed in another results folder takes its failed runs with 
   expect(existsSync(join(other.store.path, 'failed', RUN_RECORD_FILE))).toBe(true);
 });
 
+it('the latest hunt is found by its only record, among newer campaigns of other kinds', async () => {
+  const environment = await smallEnvironment({ pool: failingPool() });
+  const { store } = environment;
+  const { folder, record } = await hunt(RAFT, { ...environment, runs: 1 });
+  expect(existsSync(join(folder, HUNT_KIND.file))).toBe(false);
+  const newer = store.create('99991231T000000-other');
+  newer.write('campaign.json', JSON.stringify({ ...record, id: newer.id, profile: 'explore' }));
+  expect(earlierSearch('latest', HUNT_KIND, RAFT, environment).id).toBe(record.id);
+  expect(() => earlierSearch(newer.path, HUNT_KIND, RAFT, environment)).toThrow('there is no hunt');
+  newer.write('campaign.json', '{');
+  expect(() => earlierSearch('latest', HUNT_KIND, RAFT, environment)).toThrow('is not the record of a campaign');
+});
+
 it('a run that a search gives up after more than a minute is a failure of the harness', async () => {
   const { catalogue, store } = await smallEnvironment();
   const pool = new RunPool(1, catalogue);

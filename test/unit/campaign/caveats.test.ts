@@ -71,7 +71,7 @@ describe('a hunt', () => {
     expect(hunted.verboseLines).toContain(
       "to review: 4 findings, because a fault had broken the node's disk (3 of them “no space N”)",
     );
-    expect(JSON.parse(read(hunted.folder, 'hunt.json')).caveats).toEqual(hunted.record.caveats);
+    expect(JSON.parse(read(hunted.folder, 'campaign.json')).caveats).toEqual(hunted.record.caveats);
     const [first = '', second = ''] = storedRunsOf(hunted.record);
     expect(store.names().toSorted()).toEqual([hunted.record.id, first, second].sort());
     expect(resultsToDelete(store, { newest: 1 }, Date.now())).toEqual([]);

@@ -4,7 +4,7 @@ import { EXPLORATION_FILE } from '../../../results/store/results.js';
 import { explorationStateSchema } from '../../../results/store/strategy-states.js';
 import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../loop/search.js';
 
-/** `results/<id>/exploration.json` */
+/** What older versions stored as `exploration.json`. */
 const explorationFileSchema = searchFileSchema.extend({
   ...explorationStateSchema.shape,
   failures: z.array(foundFailureSchema.pick({ rule: true, checker: true, firstRun: true, story: true })),
@@ -12,6 +12,7 @@ const explorationFileSchema = searchFileSchema.extend({
   error: z.string().optional(),
 });
 
+/** The same fields, for `assay explore --json`. */
 export function explorationFileOf(record: CampaignRecord) {
   const error = record.tally?.find(({ reason }) => reason === 'harness')?.first?.summary;
   return { ...searchFileOf(record), ...record.exploration, failures: record.failures ?? [], error };
@@ -20,6 +21,7 @@ export function explorationFileOf(record: CampaignRecord) {
 export const EXPLORATION_KIND: SearchKind = {
   noun: 'exploration',
   file: EXPLORATION_FILE,
+  profile: 'explore',
   command: 'explore',
   migrate(content) {
     const { faults, complete, position, failures, error, ...file } = explorationFileSchema.parse(content);

@@ -5,7 +5,6 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import { Random } from '../../../core/kernel/random.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
-import { EXPLORATION_FILE } from '../../../results/store/results.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ExplorationState } from '../../../results/store/strategy-states.js';
 import { findSystem } from '../../../run/catalogue/catalogue.js';
@@ -31,7 +30,6 @@ import { withBudget } from '../../runs/time-budget.js';
 import { drawSeedOf } from '../draw-seed.js';
 import { type BaseRuns, baseRunsOf } from './base-runs.js';
 import { addRandomFaults, DEFAULT_MAX_FAULTS } from './dive.js';
-import { explorationFileOf } from './exploration-file.js';
 import { cannotContinueError, type SystematicRun, searchSystematically } from './systematic.js';
 
 export interface ExploreOptions extends SearchOptions {
@@ -129,7 +127,6 @@ export const EXPLORATION_RULES: CampaignRules = {
       .sort((left, right) => order(left).reduce((first, each, index) => first || each - (order(right)[index] ?? 0), 0));
     return { exploration: isWhole ? slowest : { faults: slowest?.faults, position: BEGINNING } };
   },
-  file: { name: EXPLORATION_FILE, of: explorationFileOf },
 };
 
 /** The evidence is valid only if the search tried every schedule up to the requested number of faults. */

@@ -8,7 +8,7 @@ import { countRuns, sumOf } from '../../../results/verdict/tally.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../loop/search.js';
 
-/** `results/<id>/hunt.json`, which `assay hunt --json` prints too. */
+/** What `assay hunt --json` prints, and what older versions stored as `hunt.json`. */
 export const huntFileSchema = searchFileSchema.extend({
   ...searchSchema.pick({ operations: true, faults: true, workload: true, warnings: true }).shape,
   ...huntStateSchema.omit({
@@ -82,6 +82,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
 export const HUNT_KIND: SearchKind = {
   noun: 'hunt',
   file: HUNT_FILE,
+  profile: 'hunt',
   command: 'hunt',
   migrate(content) {
     const {

@@ -8,7 +8,6 @@ import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import { sumOfChangeReach } from '../../../results/store/change.js';
 import { joinNightLogs } from '../../../results/store/night-log.js';
-import { HUNT_FILE } from '../../../results/store/results.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { budgetFlagFor } from '../../../results/words/describe-budget.js';
@@ -18,7 +17,6 @@ import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import type { CampaignRules } from '../../loop/strategy.js';
 import { mergeUnplayedScenarios } from '../../planner/memory/played-scenarios.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
-import { huntFileOf } from './hunt-file.js';
 
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further scripted scenario or episode of a run counts as one. */
 const LEAST_RUNS = 10;
@@ -95,7 +93,6 @@ export const HUNT_RULES: CampaignRules = {
       },
     };
   },
-  file: { name: HUNT_FILE, of: huntFileOf },
 };
 
 /** The finished runs, and the schedules of faults that they played. */
