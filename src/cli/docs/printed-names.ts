@@ -38,7 +38,6 @@ const OTHER_NAMES: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     measuring: 'the source of the first run of a later night, which measures the server.',
     'missing-evidence': "the source of the episodes that a certification's profile still needed.",
     certifications: 'the source of the scripted scenarios that a certification plays in Docker.',
-    'faults-in-states': 'a former source. `--without` still accepts it, but it has no episodes.',
   },
 };
 

@@ -47,7 +47,11 @@ export const searchSchema = z.object({
   ownWorkloads: z.record(z.string(), natural).optional(),
   ownScenarios: z.record(z.string(), natural).optional(),
   /** Hunts only: `--without`, `--with-traitors` and `--posix-disk`. */
-  without: z.array(z.string()).optional(),
+  without: z
+    .array(z.string())
+    // Older hunts may name a source that is gone. It would keep them from being resumed.
+    .overwrite((names) => names.filter((name) => name !== 'faults-in-states'))
+    .optional(),
   withTraitors: natural.optional(),
   posixDisk: z.boolean().optional(),
   /** Hunts only: `--changed-since`. */

@@ -252,6 +252,19 @@ it('the latest hunt is found by its only record, among newer campaigns of other 
   expect(() => earlierSearch('latest', HUNT_KIND, RAFT, environment)).toThrow('is not the record of a campaign');
 });
 
+it('a stored hunt that left out a source which is gone can be resumed, but a new one cannot name it', async () => {
+  const environment = { ...(await smallEnvironment({ pool: failingPool() })), runs: 1 };
+  const { folder, record } = await hunt({ ...RAFT, without: ['kill'] }, environment);
+  const without = ['kill', 'faults-in-states'];
+  environment.store
+    .open(folder, HUNT_KIND)
+    .write('campaign.json', JSON.stringify({ ...record, search: { ...record.search, without } }));
+  const earlier = earlierSearch(folder, HUNT_KIND, RAFT, environment);
+  const resumed = await hunt({ ...RAFT, without: earlier.search?.without }, { ...environment, earlier });
+  expect(resumed.record.search?.without).toEqual(['kill']);
+  await expect(hunt({ ...RAFT, without }, environment)).rejects.toThrow('faults-in-states');
+});
+
 it('a run that a search gives up after more than a minute is a failure of the harness', async () => {
   const { catalogue, store } = await smallEnvironment();
   const pool = new RunPool(1, catalogue);

@@ -54,8 +54,6 @@ export const SHARES: readonly Shares[] = [
   { name: OWN_NEMESES,          episodes: 6 },
   { name: USERS_SCENARIOS,      episodes: 8,  riders: false },
   { name: CHOSEN_SOURCE,        episodes: 48, riders: false },
-  // Storms have taken its place. Flags may still name it.
-  { name: 'faults-in-states' },
 ];
 
 /** Whether the source's episodes may get thread pauses and a crash beside their own faults. The standard ones do not. */

@@ -399,7 +399,7 @@ describe('the sources of episodes', () => {
   });
 
   it('can be switched off', async () => {
-    const { bySource } = await hunted({ runs: 5, options: { without: ['storms', 'many-faults', 'faults-in-states'] } });
+    const { bySource } = await hunted({ runs: 5, options: { without: ['storms', 'many-faults'] } });
     expect(Object.keys(bySource)).toContain('lagging-nodes');
     expect(Object.keys(bySource)).not.toContain('storms');
   });
