@@ -16,7 +16,6 @@ class Echoes implements Checker {
   readonly name = 'echo';
   readonly reads = 'history';
   readonly class = 'safety';
-  readonly isSafety = true;
   private readonly pairing = new OperationPairer();
   private readonly anomalies: Anomaly[] = [];
   private asked = 0;

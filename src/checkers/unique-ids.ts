@@ -15,7 +15,6 @@ class UniqueIds implements Checker {
   readonly name = 'unique-ids';
   readonly reads = 'history';
   readonly class = 'safety';
-  readonly isSafety = true;
   private readonly running = new Map<ProcessId, InvokeEvent>();
   private readonly first = new Map<string, Operation>();
   private readonly anomalies: Anomaly[] = [];

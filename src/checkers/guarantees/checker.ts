@@ -46,7 +46,6 @@ export function guarantee(name: GuaranteeName, options: GuaranteeOptions = {}): 
 class GuaranteeChecker implements Checker {
   readonly reads = 'history';
   readonly class: CheckerClass;
-  readonly isSafety: boolean;
   private readonly pairing = new OperationPairer();
   private readonly answers = new TxnAnswerCheck();
   private readonly byKey = new Map<string, Operation[]>();
@@ -61,7 +60,6 @@ class GuaranteeChecker implements Checker {
     private readonly options: GuaranteeOptions,
   ) {
     this.class = kind.needsEnd ? 'needs-end' : 'safety';
-    this.isSafety = !kind.needsEnd;
   }
 
   observe(event: RunEvent): void {

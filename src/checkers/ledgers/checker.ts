@@ -30,7 +30,6 @@ class LedgersChecker implements Checker {
   readonly name = 'ledgers';
   readonly reads = 'history';
   readonly class = 'safety';
-  readonly isSafety = true;
   private readonly ledgers = new Map<string, BalanceBounds>();
   private readonly running = new Map<ProcessId, Running>();
   private readonly wrong = new Map<string, Anomaly>();

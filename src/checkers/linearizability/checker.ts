@@ -128,7 +128,6 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   readonly name = 'linearizability';
   readonly reads = 'history';
   readonly class = 'safety';
-  readonly isSafety = true;
   private readonly pairing = new OperationPairer();
   private recorded: ClientOperation<Input, Output>[] = [];
   /** Set once there are too many operations to keep. */

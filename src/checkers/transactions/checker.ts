@@ -32,7 +32,6 @@ class TransactionsChecker implements Checker {
   readonly name = 'transactions';
   readonly reads = 'history';
   readonly class = 'safety';
-  readonly isSafety = true;
   private readonly pairing = new OperationPairer();
   private readonly answers: TxnAnswerCheck;
   private readonly log: TransactionLog;

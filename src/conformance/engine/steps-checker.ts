@@ -40,7 +40,6 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
     name: options.name,
     reads: 'trace',
     class: 'safety',
-    isSafety: true,
     hasViolation: () => engine.refusals.total > 0 || engine.invariants.violations.total > 0,
     observe: (event) => engine.observe(event),
     afterFault: ({ timeUs }) => engine.schedule.afterFault(timeUs),
@@ -67,7 +66,7 @@ export function withSafetyChecker(
     result ??= safety.conclude(budgetMs);
     return result;
   };
-  const { name, reads, isSafety } = safety;
+  const { name, reads } = safety;
   const hasViolation = safety.hasViolation?.bind(safety);
   const afterFault: Checker['afterFault'] = (event) => safety.afterFault?.(event);
   return [
@@ -75,7 +74,6 @@ export function withSafetyChecker(
       name,
       reads,
       class: safety.class,
-      isSafety,
       hasViolation,
       observe: safety.observe.bind(safety),
       afterFault,

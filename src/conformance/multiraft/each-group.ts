@@ -25,7 +25,6 @@ export function perGroupChecker(kinds: readonly PerGroupOptions[], create: () =>
     name,
     reads: 'trace',
     class: 'safety',
-    isSafety: true,
     hasViolation: () => [...groups.values()].some((checkers) => checkers[position]?.hasViolation?.()),
     observe(event) {
       if (event.kind !== 'trace' || event.name !== 'GroupStep') return;

@@ -53,7 +53,6 @@ class MultiRaftSafety implements Checker {
   readonly name = 'multiraft-safety';
   readonly reads = 'trace';
   readonly class = 'safety';
-  readonly isSafety = true;
   readonly hasViolation = () => this.violations.total > 0;
   private readonly replicas = new Map<string, Replica>();
   private readonly released = new Set<number>();

@@ -1,4 +1,5 @@
 import type { FaultEvent, RunEvent } from '../history/events.js';
+import { AssayError } from '../kernel/errors.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Reached } from './coverage.js';
@@ -249,8 +250,6 @@ export interface Checker {
   readonly reads: 'history' | 'trace';
   /** Without a class, the checker is left out of a run that is cut off, and the run says so. */
   readonly class?: CheckerClass | undefined;
-  /** The older way to say `class: 'safety'`. Checkers that a plugin can wrap have both. */
-  readonly isSafety?: boolean | undefined;
   observe(event: RunEvent): void;
   /** For safety: whether the checker has found a violation so far. A hunt polls it often, to end the run early. */
   readonly hasViolation?: (() => boolean) | undefined;
@@ -296,10 +295,27 @@ export function isResultOf({ name, workload }: Checker, result: Pick<CheckResult
   return name === result.checker && (workload === undefined || workload === result.workload);
 }
 
-/** A plugin that copies a built-in checker copies its `class` too. Its own `isSafety: false` overrides that. */
-export function classOf({ class: declared, isSafety }: Checker): CheckerClass | undefined {
-  if (declared === 'safety' && isSafety === false) return undefined;
-  return declared ?? (isSafety ? 'safety' : undefined);
+/**
+ * The class that a checker declares. Plugins are loaded without type checking, and a checker without a class is skipped in
+ * runs that end early.
+ *
+ * @throws AssayError `plugin` if it declares its class in a wrong way
+ */
+export function requireClass(checker: Checker): CheckerClass | undefined {
+  const { name, class: declared } = checker;
+  if (Reflect.get(checker, 'isSafety') !== undefined)
+    throw new AssayError(
+      'plugin',
+      `the checker ${name} has \`isSafety\`, which Assay no longer reads`,
+      "Replace `isSafety: true` with `class: 'safety'`, and `isSafety: false` with `class: undefined`.",
+    );
+  if (declared !== undefined && !CHECKER_CLASSES.includes(declared))
+    throw new AssayError(
+      'plugin',
+      `the checker ${name} has the unknown class ${JSON.stringify(declared)}`,
+      `Choose from: ${CHECKER_CLASSES.join(', ')}.`,
+    );
+  return declared;
 }
 
 const SEVERITY = { valid: 0, unknown: 1, invalid: 2 } as const satisfies Readonly<Record<Verdict, number>>;

@@ -2,7 +2,6 @@ import { isEachPlaceDistinct } from '../../checkers/crashes.js';
 import {
   type Anomaly,
   type CheckResult,
-  classOf,
   findingsIn,
   isResultOf,
   LIKELY_CAUSE,
@@ -35,7 +34,7 @@ function withClass(check: CheckResult, { checkers = [] }: RunFacts): CheckResult
   const { checker, verdict, reason = 'undecided' } = check;
   if (verdict !== 'unknown' || reason !== 'undecided') return check;
   const isSafety =
-    isEachPlaceDistinct(checker) || checkers.some((each) => isResultOf(each, check) && classOf(each) === 'safety');
+    isEachPlaceDistinct(checker) || checkers.some((each) => isResultOf(each, check) && each.class === 'safety');
   return isSafety ? { isSafety, ...check } : check;
 }
 

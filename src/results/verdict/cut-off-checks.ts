@@ -1,13 +1,6 @@
 // What the checkers can still say of a run that was cut off.
 import { LIVENESS_CHECKS, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
-import {
-  type Checker,
-  type CheckResult,
-  classOf,
-  isResultOf,
-  NOT_TESTED,
-  notJudged,
-} from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, isResultOf, NOT_TESTED, notJudged } from '../../core/contracts/checker.js';
 import type { Wait } from '../../core/contracts/waits.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
@@ -43,7 +36,7 @@ const OF_LOAD: readonly string[] = [...STANDSTILL_CHECKS, 'steady-service'];
 export function needsMissingEnd(check: CheckResult, { cut, checkers = [] }: RunEnding): boolean {
   const { checker, verdict } = check;
   if (!cut || (cut.reason === 'standstill' && verdict === 'invalid' && OF_LOAD.includes(checker))) return false;
-  return checkers.some((each) => isResultOf(each, check) && classOf(each) !== 'safety');
+  return checkers.some((each) => isResultOf(each, check) && each.class !== 'safety');
 }
 
 /** The result of a check that needs the missing end. If the end would not have helped, it keeps its own reason. */
@@ -67,7 +60,7 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: RunEnding): 
     (check) =>
       check.verdict === 'invalid' && needsMissingEnd(check, ending) && !check.anomalies.some((each) => each.isSafety),
   );
-  const undeclared = checkers.filter((checker) => classOf(checker) === undefined).map(({ name }) => name);
+  const undeclared = checkers.filter((checker) => checker.class === undefined).map(({ name }) => name);
   const hasOutage = checks.some(
     ({ checker, anomalies }) => LIVENESS_CHECKS.includes(checker) && anomalies.some((each) => each.isSafety),
   );

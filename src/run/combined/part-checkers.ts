@@ -1,5 +1,5 @@
 import type { ReadOrUpdate } from '../../checkers/liveness/availability.js';
-import { type Checker, type CheckResult, classOf, NOT_TESTED } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, NOT_TESTED, requireClass } from '../../core/contracts/checker.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { isOperation, type Operation, type ProcessId, type RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -48,7 +48,7 @@ export function checkersOfPart(
     name: checker.name,
     workload: name,
     reads: checker.reads,
-    class: classOf(checker),
+    class: requireClass(checker),
     interimCheck: checker.interimCheck,
     hasViolation: checker.hasViolation?.bind(checker),
     observe: onlyOwn(checker.observe.bind(checker), index === 0),

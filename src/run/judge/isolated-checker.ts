@@ -1,13 +1,7 @@
 import { outOfMemoryResult } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
-import {
-  CHECKER_CLASSES,
-  type Checker,
-  type CheckResult,
-  classOf,
-  type Verdict,
-} from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, requireClass, type Verdict } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../core/kernel/errors.js';
@@ -47,13 +41,7 @@ export class IsolatedChecker implements Checker {
     this.name = checker.name;
     this.workload = checker.workload;
     this.reads = checker.reads;
-    this.class = classOf(checker);
-    if (this.class !== undefined && !CHECKER_CLASSES.includes(this.class))
-      throw new AssayError(
-        'plugin',
-        `the checker ${this.name} has the unknown class ${JSON.stringify(this.class)}`,
-        `Choose from: ${CHECKER_CLASSES.join(', ')}.`,
-      );
+    this.class = requireClass(checker);
     this.hasViolation = checker.hasViolation?.bind(checker);
     this.interimCheck = checker.interimCheck;
     this.observeHistory = checker.observeHistory?.bind(checker);

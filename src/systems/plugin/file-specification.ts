@@ -87,7 +87,6 @@ export function fileChecker(
     name: checker,
     reads: 'trace',
     class: 'safety',
-    isSafety: true,
     // Never stops a run early: checking the partial run again and again would cost more than finishing it.
     hasViolation: () => false,
     observe: (event) => void lines.push(JSON.stringify(event)),

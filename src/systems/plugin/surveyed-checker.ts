@@ -104,7 +104,6 @@ export function autoSelectingChecker(protocol: SurveyedProtocol, survey: TraceIn
     name,
     reads: 'trace',
     class: 'safety',
-    isSafety: true,
     observe(event) {
       if (event.kind !== 'trace') return;
       if ((event.name as string) === ETCD_FORMAT_STEP) {

@@ -1,12 +1,11 @@
-import type { Checker } from '../../core/contracts/checker.js';
+import { type Checker, requireClass } from '../../core/contracts/checker.js';
 
 /** A checker that is `checker`, apart from `changes`. Spreading would lose the methods of a class. */
 export function wrapChecker(checker: Checker, changes: Partial<Checker> & Pick<Checker, 'conclude'>): Checker {
   return {
     name: checker.name,
     reads: checker.reads,
-    class: checker.class,
-    isSafety: checker.isSafety,
+    class: requireClass(checker),
     hasViolation: checker.hasViolation?.bind(checker),
     afterFault: (event) => checker.afterFault?.(event),
     observeHistory: checker.observeHistory?.bind(checker),

@@ -25,7 +25,7 @@ export function faultCounter(file) {
   return {
     name: 'fault-counter',
     reads: 'history',
-    isSafety: true,
+    class: 'safety',
     hasViolation: () => false,
     observe(event) {
       const { kind, timeUs } = event;

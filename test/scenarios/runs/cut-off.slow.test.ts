@@ -90,7 +90,7 @@ describe('a run that is cut off', () => {
     const lost = (isSafety: boolean): Checker => ({
       name: 'mine',
       reads: 'history',
-      isSafety,
+      class: isSafety ? 'safety' : undefined,
       observe() {},
       conclude: () => ({
         checker: 'mine',
@@ -230,7 +230,7 @@ it('a silent run also ends at a violation that only an interim check shows, and 
     {
       name: 'mine',
       reads: 'trace',
-      isSafety: true,
+      class: 'safety',
       observe() {},
       conclude() {
         const verdict = memberChanges?.() ? 'invalid' : 'valid';

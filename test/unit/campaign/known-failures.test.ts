@@ -39,7 +39,7 @@ describe('a run that takes too long', () => {
     const broken: Checker = {
       name: 'broken',
       reads: 'trace',
-      isSafety: true,
+      class: 'safety',
       observe: () => {},
       conclude: () => ({ checker: 'broken', verdict: 'invalid', summary: '', anomalies: [], facts: {} }),
     };

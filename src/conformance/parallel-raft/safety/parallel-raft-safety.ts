@@ -43,7 +43,6 @@ class ParallelRaftSafety implements Checker {
   readonly name = 'parallel-raft-safety';
   readonly reads = 'trace';
   readonly class = 'safety';
-  readonly isSafety = true;
   readonly hasViolation = () => this.violations.total > 0;
   private readonly nodes: readonly SafetyNode[];
   private readonly violations = new ViolationCollector<SafetyRule>(Object.keys(SAFETY_RULES) as SafetyRule[]);

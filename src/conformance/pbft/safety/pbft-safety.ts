@@ -42,7 +42,6 @@ class PbftSafety implements Checker {
   readonly name = 'pbft-safety';
   readonly reads = 'trace';
   readonly class = 'safety';
-  readonly isSafety = true;
   readonly hasViolation = () => this.cluster.findings.violations.total > 0;
   private readonly cluster: PbftSafetyState;
   private events = 0;

@@ -75,7 +75,6 @@ class RaftSafety implements Checker {
   readonly name = 'raft-safety';
   readonly reads = 'trace';
   readonly class = 'safety';
-  readonly isSafety = true;
   readonly hasViolation = () => this.cluster.violations.total > 0;
   private readonly cluster: ClusterFacts;
   private readonly servedReads: ReadChecker;

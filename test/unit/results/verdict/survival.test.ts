@@ -87,17 +87,12 @@ it('every built-in checker declares its class', async () => {
   expect(checkers.filter((checker) => !checker.class).map(({ name }) => name)).toEqual([]);
 });
 
-it.each([
-  [{ isSafety: true }, 'safety'],
-  [{ class: 'safety', isSafety: false }, undefined],
-  [{ class: 'needs-end', isSafety: true }, 'needs-end'],
-] as const)('a checker with %j has the class %s', (fields, expected) => {
-  expect(new IsolatedChecker({ ...kafkaLogs(), class: undefined, ...fields }).class).toBe(expected);
-});
-
-it('the checker of echoes keeps `isSafety` for the plugins that read it', () => {
-  expect(echoes().isSafety).toBe(true);
-});
+it.each([true, false])(
+  'a checker with `isSafety: %s` is refused, and not silently skipped in a run that ends early',
+  (isSafety) => {
+    expect(() => new IsolatedChecker(Object.assign(kafkaLogs(), { isSafety }))).toThrow('has `isSafety`');
+  },
+);
 
 it('a misspelt class is refused', () => {
   expect(() => new IsolatedChecker({ ...kafkaLogs(), class: 'Safety' as never })).toThrow('unknown class "Safety"');
