@@ -6,7 +6,6 @@ import type { Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { unusedInputNote } from '../../core/kernel/notes.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { requireReportPath, writeReport } from '../../results/report/history-file.js';
 import type { JudgedHistory } from '../../results/report/run-view/build-history-view.js';
@@ -26,7 +25,6 @@ interface CheckFlags {
   /** Wrapped in an object, because Commander turns null into an empty string. */
   readonly initial?: { readonly value: Value };
   readonly timeout: number;
-  readonly budget?: number;
   readonly format?: HistoryFormat;
   readonly isolation?: IsolationLevel;
   readonly failedCas?: DialectOptions['failedCas'];
@@ -44,9 +42,6 @@ export function addCheckCommand(program: Command, session: Session): void {
       new Option('--initial <value>', 'initial value of each key, as JSON or a plain word').argParser(initialValue),
     )
     .addOption(durationFlag('timeout', 'time limit for each checker', RUN_DEFAULTS.checkBudgetMs))
-    .addOption(
-      durationFlag('budget', 'the same as --timeout', RUN_DEFAULTS.checkBudgetMs).default(undefined).hideHelp(),
-    )
     .addOption(
       choiceFlag('format', 'format of the file (default: recognized by its first lines)', Object.keys(FORMATS)),
     )
@@ -90,12 +85,10 @@ export function addCheckCommand(program: Command, session: Session): void {
           ...(format && { format }),
           ...(isolation && { isolation }),
           dialect: dialectOf(flags),
-          budgetMs: flags.budget ?? flags.timeout,
+          budgetMs: flags.timeout,
           catalogue: async () => (await import('../../run/catalogue/catalogue.js')).loadCatalogue(session.folder),
         }),
       );
-      const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
-      if (isGiven('timeout') && isGiven('budget')) unused.unshift(unusedInputNote('--timeout', '--budget replaces it'));
       const checked = { ...judged, notes: [...judged.notes, ...unused] };
       for (const note of checked.notes) session.note(note);
       const as = checked.model === undefined ? '' : `, checked as ${checked.model}`;
