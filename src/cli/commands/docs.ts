@@ -51,7 +51,7 @@ export function addDocsCommand(program: Command, session: Session): void {
     });
 }
 
-/** A derived entry comes after the manual's own, and hides none of its former names. */
+/** A derived entry comes after the manual's own, and does not hide one that another word leads to. */
 function lookUp(written: readonly Topic[], derived: readonly Topic[], name: string): Topic[] {
   const found = findTopics(written, name);
   return found.some(({ kind }) => kind === 'chapter') ? found : [...found, ...findTopics(derived, name)];

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFolder } from '../../backends/package-files.js';
-import { FORMER_NAMES } from './former-names.js';
+import { OTHER_WORDS } from './other-words.js';
 
 /** A part of the manual that `assay docs NAME` prints. */
 export interface Topic {
@@ -66,7 +66,7 @@ export function findTopics(topics: readonly Topic[], words: string): Topic[] {
   // Fall back to a general entry: `name-steps` for the check of a user's specification, such as `paxos-steps`, and `G0`
   // for `G0-realtime`.
   const general = name.endsWith('-steps') ? 'name-steps' : name.replace(/-(realtime|process)$/, '');
-  const found = named(name).length > 0 ? named(name) : named(FORMER_NAMES.get(name) ?? general);
+  const found = named(name).length > 0 ? named(name) : named(OTHER_WORDS.get(name) ?? general);
   const ofKind = (wanted: Topic['kind']) => found.filter(({ kind }) => kind === wanted);
   return ofKind('chapter').length > 0 ? ofKind('chapter') : [...ofKind('section'), ...ofKind('entry')];
 }

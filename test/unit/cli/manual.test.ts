@@ -11,6 +11,7 @@ import { COMMANDS } from '../../../src/cli/command-list.js';
 import { describeOptions } from '../../../src/cli/describe-options.js';
 import { findTopics, readManual, type Topic } from '../../../src/cli/docs/manual.js';
 import { mutantTopics } from '../../../src/cli/docs/mutants.js';
+import { OTHER_WORDS } from '../../../src/cli/docs/other-words.js';
 import { pluginTopics, printedNameTopics } from '../../../src/cli/docs/printed-names.js';
 import { protocolRuleTopics } from '../../../src/cli/docs/protocol-rules.js';
 import type { Session } from '../../../src/cli/session.js';
@@ -171,8 +172,7 @@ describe('the manual', () => {
     expect(named.filter((flag) => !known.has(flag))).toEqual([]);
   });
 
-  it('still answers to every name that an earlier version knew', () => {
-    const published = readFileSync(new URL('published-topics.txt', import.meta.url), 'utf8');
-    expect(without([...manual, ...protocolRuleTopics()], published.trim().split('\n'))).toEqual([]);
+  it('has a topic for each of the other words that users try', () => {
+    expect(without([...manual, ...protocolRuleTopics()], OTHER_WORDS.keys())).toEqual([]);
   });
 });

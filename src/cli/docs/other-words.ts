@@ -1,0 +1,27 @@
+/** Words that users try for a topic, such as its singular or a word that Assay prints, each with the topic's name. */
+export const OTHER_WORDS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    audits: 'data-loss-checks',
+    binary: 'guide',
+    calibration: 'campaigns-in-docker',
+    'code-coverage': 'coverage',
+    'election-timeout': 'election-time',
+    'expected-effect': 'findings-not-counted-as-violations',
+    'false-alarm': 'false-alarms',
+    fixed: 'when-a-bug-counts-as-fixed',
+    flaky: 'flaky-failures',
+    functions: 'faults-at-a-function',
+    guest: 'simulator',
+    hosted: 'nodes-that-are-not-servers',
+    hunting: 'hunt',
+    invalid: 'verdict',
+    lease: 'leases',
+    'parallel-runs': 'jobs',
+    probe: 'kinds-of-fault',
+    races: 'races-between-threads',
+    returned: 'a-folder-of-bugs',
+    snapshot: 'snapshots',
+    unknown: 'verdict',
+    valid: 'verdict',
+  }),
+);
