@@ -9,17 +9,7 @@ export {
   type ProtocolDefinition,
   type SpecificationDefinition,
 } from '../../../spec/define.js';
-export {
-  appended,
-  entriesOf,
-  entryAt,
-  firstDifference,
-  firstKnown,
-  forgetBefore,
-  type Log,
-  logFrom,
-  prefix,
-} from '../../../spec/log.js';
+export type { Log } from '../../../spec/log.js';
 export type { TracedEvent, TracedNode, TraceMapping } from '../../../spec/mapping.js';
 export type { Facts } from '../../../spec/pbft/facts.js';
 export type { PbftMessage } from '../../../spec/pbft/messages.js';
@@ -29,7 +19,6 @@ export type { PbftBounds } from '../../../spec/pbft/setting.js';
 export type { AnyProtocol, Protocol } from '../../../spec/protocol.js';
 export type { RaftBounds } from '../../../spec/raft/actions.js';
 export {
-  answerOf,
   type Change,
   type Extension,
   extend,
@@ -38,12 +27,9 @@ export {
   type RaftHandler,
   without,
 } from '../../../spec/raft/extend.js';
-export { FEATURES } from '../../../spec/raft/features.js';
-export { CURRENT_TERM, IS_LEADER } from '../../../spec/raft/guards.js';
 export type { RaftMessage } from '../../../spec/raft/messages.js';
-export { isQuorumOf } from '../../../spec/raft/quorums.js';
 export { type RaftSpecification, raft } from '../../../spec/raft/raft.js';
-export { type Bookkeeping, type Entry, endOf, peersOf, type Server, termAt } from '../../../spec/raft/server.js';
+export { type Bookkeeping, type Entry, type Server, termAt } from '../../../spec/raft/server.js';
 export { tracedRaft } from '../../../spec/raft/traced.js';
 export {
   type Action,

@@ -23,13 +23,16 @@ export { transactions } from '../../checkers/transactions/index.js';
 export { uniqueIds } from '../../checkers/unique-ids.js';
 export { pbftTraceSpecification } from '../../conformance/pbft/trace-specification.js';
 export { raftTraceSpecification } from '../../conformance/raft/trace-specification.js';
-export * from '../../core/contracts/checker.js';
+export type * from '../../core/contracts/checker.js';
+export { LIKELY_CAUSE, markedIn } from '../../core/contracts/checker.js';
 export type * from '../../core/contracts/consistency.js';
 export type * from '../../core/contracts/coverage.js';
-export * from '../../core/contracts/isolation.js';
+export type * from '../../core/contracts/isolation.js';
+export { ISOLATION_LEVELS } from '../../core/contracts/isolation.js';
 export { patchOf } from '../../core/contracts/mutant.js';
 export * from '../../core/contracts/nemesis.js';
-export * from '../../core/contracts/node-words.js';
+export type * from '../../core/contracts/node-words.js';
+export { LEADER_WORDS } from '../../core/contracts/node-words.js';
 export * from '../../core/contracts/options.js';
 export type * from '../../core/contracts/own-steps.js';
 export type * from '../../core/contracts/peer-messages.js';
@@ -47,37 +50,37 @@ export {
   SCRIPT_RULES,
   type ScriptSettings,
 } from '../../core/contracts/raft-steps.js';
-export * from '../../core/contracts/scenario.js';
+export type * from '../../core/contracts/scenario.js';
+export { CLUSTER_TRAITS, defineScenario } from '../../core/contracts/scenario.js';
 export * from '../../core/contracts/scenario-steps.js';
 export type * from '../../core/contracts/server-logs.js';
 export type * from '../../core/contracts/steadiness.js';
-export * from '../../core/contracts/system.js';
+export type * from '../../core/contracts/system.js';
+export { imageOf, smallCluster } from '../../core/contracts/system.js';
 export type {
   Administration,
   AfterStartContext,
   ByOptions,
-  CommandResult as Executed,
+  CommandResult,
   Limits,
   LogContext,
-  nearestSize,
   Observation,
-  PromisedGuarantees as Promises,
+  PromisedGuarantees,
   RunBounds,
   SetUpContext,
   SlowApplyReply,
-  UnfitOption as Unfit,
-  variedAmong,
-  variesOptions,
+  UnfitOption,
   Weakness,
 } from '../../core/contracts/system-groups.js';
-export * from '../../core/contracts/targets.js';
-export { type Tolerance, toleranceOf } from '../../core/contracts/tolerance.js';
+export type * from '../../core/contracts/targets.js';
+export { chooseTargets, inTurn, servingNodes, targetOption } from '../../core/contracts/targets.js';
+export type { Tolerance } from '../../core/contracts/tolerance.js';
 export type { PartialTraceChecker } from '../../core/contracts/trace-specification.js';
 export type { BackendTraits } from '../../core/contracts/traits.js';
 export type * from '../../core/contracts/upgrades.js';
-export * from '../../core/contracts/workload.js';
+export type * from '../../core/contracts/workload.js';
+export { defineWorkload } from '../../core/contracts/workload.js';
 export { arbitraryOperations, type OperationArbitrary } from '../../core/generator/arbitrary-operations.js';
-export { Arrivals } from '../../core/generator/arrivals.js';
 export { BoundaryValues } from '../../core/generator/boundary-values.js';
 export { DeletedKeys } from '../../core/generator/deleted-keys.js';
 export { ENDED_LEASES, EndedLeases } from '../../core/generator/ended-leases.js';
@@ -105,7 +108,7 @@ export { majority, mostTraitors, type NodeId, nodeIds } from '../../core/kernel/
 export { Random } from '../../core/kernel/random.js';
 export { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 export { type Clock, sleep } from '../../core/ports/clock.js';
-export { FAULT_KINDS, type FaultTrait, hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
+export { type FaultTrait, hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 export {
   allLinks,
   DISK_ERRORS,
@@ -132,7 +135,7 @@ export {
   isTwin,
   originalOf,
   TREASONS,
-  type TraitorPlan as Corruption,
+  type TraitorPlan,
   twinOf,
 } from '../../core/ports/traitors.js';
 export { type ProtobufFields, protobufFields } from '../../core/reading/protobuf-fields.js';

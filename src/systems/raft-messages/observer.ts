@@ -21,8 +21,6 @@ export interface RaftContext extends TraceSettings, Pick<Wires, 'votersAt' | 'ra
    * set of voters. They follow the message.
    */
   readonly implied?: (message: TrackedMessage) => readonly PartialStep[];
-  /** @deprecated The properties are always named. */
-  readonly namesProperties?: true;
 }
 
 /** Makes a partial trace of the messages between nodes, and checks it against Raft's specification as the run goes on. */

@@ -1,4 +1,4 @@
-import { durationMs, type NodeContext, type RunBounds, type Unfit, z } from 'assay/plugin';
+import { durationMs, type NodeContext, type RunBounds, type UnfitOption, z } from 'assay/plugin';
 import { electionTimeoutUnfit } from '../shared/election-timeout.js';
 
 interface Timeouts {
@@ -29,7 +29,10 @@ export function revisedOptions(runHas: NodeContext['runHas']): { readonly interv
   return runHas?.('steadyHeartbeats') === false ? { intervalsForSkipping: 0 } : {};
 }
 
-export function whyTimeoutsUnfit({ electionTimeoutMs, heartbeatMs }: Timeouts, run: RunBounds): Unfit | undefined {
+export function whyTimeoutsUnfit(
+  { electionTimeoutMs, heartbeatMs }: Timeouts,
+  run: RunBounds,
+): UnfitOption | undefined {
   if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
   return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
 }

@@ -1,4 +1,4 @@
-import { formatDuration, type RunBounds, type Unfit, usFromMs } from 'assay/plugin';
+import { formatDuration, type RunBounds, type UnfitOption, usFromMs } from 'assay/plugin';
 
 /** The shortest useful election timeout: a vote must reach the candidate within it. */
 const LEAST_MS = { simulated: 10, real: 100 };
@@ -10,7 +10,7 @@ const LEAST_MS = { simulated: 10, real: 100 };
 const TIMEOUTS_TO_RECOVER = 4;
 
 /** Says why elections with this timeout cannot succeed, or not in time. Undefined if they can. */
-export function electionTimeoutUnfit(option: string, timeoutMs: number, run: RunBounds): Unfit | undefined {
+export function electionTimeoutUnfit(option: string, timeoutMs: number, run: RunBounds): UnfitOption | undefined {
   const { place, timeLimitMs, recoveryMs } = run;
   const formatted = (milliseconds: number) => formatDuration(usFromMs(milliseconds));
   if (timeoutMs < LEAST_MS[place]) {

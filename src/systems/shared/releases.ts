@@ -42,17 +42,6 @@ export function releaseOption(description: string, option: ReleaseOption) {
     .meta({ description, choosesProgram: true, ...(usual !== DEBIAN && { pinned: usual, formerly }) });
 }
 
-/** @deprecated Assay itself refuses a release together with another option that has `choosesProgram`. */
-export function oneRelease(
-  usual: string,
-  others: readonly string[] = ['image', 'bin'],
-): [(options: Readonly<Record<string, unknown>>) => boolean, { path: string[]; message: string }] {
-  return [
-    (options) => options.release === usual || others.every((name) => options[name] === undefined),
-    { path: ['release'], message: `cannot be given together with --${others.join(' or --')}` },
-  ];
-}
-
 interface Server {
   /** The program over the published package. `folder` is a path or a file URL. A bare name means one of Assay's programs. */
   readonly program: Omit<ProgramOverRelease, 'release'>;

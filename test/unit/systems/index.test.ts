@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import * as exported from 'assay/systems';
 import { describe, expect, it } from 'vitest';
 import { builtInFiles } from '../../../src/run/catalogue/plugin-files.js';
@@ -9,9 +8,5 @@ describe('assay/systems', () => {
     expect([...new Set(systems.map(({ name }) => name)), 'compose'].sort()).toEqual(
       [...builtInFiles('systems').keys()].sort(),
     );
-  });
-
-  it.each(readdirSync('src/systems/shared'))('exports all of shared/%s', async (file) => {
-    expect(exported).toMatchObject(await import(`../../../src/systems/shared/${file.replace('.ts', '')}.ts`));
   });
 });
