@@ -163,7 +163,6 @@ export default defineSystem({
       // All nodes beyond a quorum may be down, which can be more than f, and may be the primaries of views in a row. The
       // replicas wait out each of these views, and each doubles the timeout.
       return {
-        // For adapters that spread this one, and have a field `byzantine` of their own.
         quorum,
         electionMs: viewChangeTimeoutMs * (2 ** (nodes - quorum) - 1),
         backsOff: true,

@@ -445,9 +445,7 @@ export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared =
   readonly lacksStatus?: boolean;
   /** Set by `defineSystem` if the adapter has no `defaultNodes`: the number that it has put there. */
   readonly assumedNodes?: number;
-  /** Set by `defineSystem` if `byzantine` is no promise, but a field of the adapter's own. */
-  readonly hasOwnByzantine?: boolean;
-  /** Set by `defineSystem` to the `byzantine` of the group `promises`, so that a copy of the system still promises it. */
+  /** Set by `defineSystem` to the `byzantine` of the group `promises`, so that a copy of the system may replace it. */
   readonly promisedByzantine?: unknown;
   /** Set by Assay if `byzantine` promises nothing with the chosen options, or else with the default ones. */
   readonly isByzantineOff?: boolean;

@@ -19,7 +19,6 @@ export interface Tolerance {
 export interface ToleranceFields {
   readonly name: string;
   readonly byzantine?: unknown;
-  readonly hasOwnByzantine?: boolean;
   readonly isByzantineOff?: boolean;
 }
 
@@ -59,8 +58,7 @@ export function byzantinePromiseOf(
  * @throws AssayError `plugin` if it is malformed
  */
 export function declaredTolerance(system: ToleranceFields, options: unknown, nodes: number): Tolerance | undefined {
-  const { name, byzantine, hasOwnByzantine } = system;
-  if (hasOwnByzantine) return undefined;
+  const { name, byzantine } = system;
   const given: unknown = typeof byzantine === 'function' ? byzantine.call(system, options, nodes) : byzantine;
   if (given === undefined || given === null || given === false) return undefined;
   const problem = whyInvalidTolerance(given);
@@ -71,13 +69,13 @@ export function declaredTolerance(system: ToleranceFields, options: unknown, nod
 
 /** Whether the promise may hold for only one size of the cluster, because nothing says which others would do. */
 export function isToleranceForOneSize(system: ToleranceFields & { leastNodes?: number }): boolean {
-  const { byzantine, hasOwnByzantine, isByzantineOff, leastNodes } = system;
-  if (!byzantine || hasOwnByzantine || isByzantineOff) return false;
+  const { byzantine, isByzantineOff, leastNodes } = system;
+  if (!byzantine || isByzantineOff) return false;
   return typeof byzantine !== 'function' || leastNodes === undefined;
 }
 
 /** Why this is no {@link Tolerance}: "no `byzantine.traitors`". Undefined if it is one. */
-export function whyInvalidTolerance(given: unknown): string | undefined {
+function whyInvalidTolerance(given: unknown): string | undefined {
   if (Array.isArray(given)) return 'a list as `byzantine`';
   if (!isObject(given)) return `${String(given)} as \`byzantine\``;
   const stranger = Object.keys(given).find((field) => !FIELDS.includes(field));

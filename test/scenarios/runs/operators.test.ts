@@ -88,13 +88,16 @@ describe('maintenance', () => {
     await expect(runWith('maintenance:action=reload', declining)).rejects.toThrow('no maintenance action "reload"');
   });
 
-  it.each([
-    [{ maintenanceActions: ['vacuum'] }, 'needs the function `runMaintenance`'],
-    [{ maintenanceActions: { vacuum: '/vacuum' }, runMaintenance: true }, 'must be a list of strings'],
-  ])('is left out for an adapter with its own fields %j', async (fields, flaw) => {
-    const system = completeSystem({ ...raft, ...fields });
+  it('is refused, and the adapter gets a warning, if nothing carries out its actions', async () => {
+    const flaw = 'needs the function `runMaintenance`';
+    const system = completeSystem({ ...raft, maintenanceActions: ['vacuum'] });
     expect(misplacedFields(system)).toEqual([expect.stringContaining(flaw)]);
     await expect(runWith('maintenance', system)).rejects.toThrow(flaw);
+  });
+
+  it('needs its actions as a list', () => {
+    const system = { ...raft, maintenanceActions: { vacuum: '/vacuum' } };
+    expect(() => completeSystem(system)).toThrow('has an object as `maintenanceActions`');
   });
 
   it('is not among the nemeses whose evidence a certification needs', () => {

@@ -1,39 +1,10 @@
-import { messageOf } from '../../kernel/errors.js';
-import { isObject } from '../../kernel/is-object.js';
-import { isPromise } from '../../kernel/thrown.js';
 import type { System } from '../system.js';
-import { declaredTolerance, whyInvalidTolerance } from '../tolerance.js';
+import { declaredTolerance } from '../tolerance.js';
 import { defaultOptionsOf } from './by-options.js';
 import { isAbsent } from './check-fields.js';
 
 /** The size at which a function is first asked for its promise, and the largest default size. */
 const SIZES = { usual: 4, most: 31 } as const;
-
-/** Whether a value is meant as the promise. An adapter may have a field `byzantine` of its own. */
-export function looksLikeTolerance(given: unknown): boolean {
-  return isObject(given) && typeof given.traitors === 'number';
-}
-
-/** Whether `byzantine` is the adapter's own field. Outside `promises`, only what is well-formed by default is the promise. */
-export function isCustomByzantineField(system: System): boolean {
-  const { byzantine, promisedByzantine } = system;
-  if (isAbsent(byzantine) || byzantine === promisedByzantine) return false;
-  return whyInvalidTolerance(byDefault(system).given) !== undefined;
-}
-
-/** A sentence if `byzantine` is ignored, although it may be meant for Assay. */
-export function warnIfByzantineIgnored(system: System): string[] {
-  if (!system.hasOwnByzantine) return [];
-  const { given, failure } = byDefault(system);
-  if (failure !== undefined) return [`Assay ignores \`byzantine\`, which fails with the default options: ${failure}`];
-  const promisesNothing = typeof system.byzantine === 'function' && !given;
-  const isSimilar = looksLikeTolerance(given) || (isObject(given) && 'quorum' in given);
-  return promisesNothing || isSimilar || given === true || typeof given === 'number'
-    ? [
-        'Assay ignores `byzantine`. To declare Byzantine fault tolerance, write `byzantine: { traitors: 1, quorum: 3 }` in `promises`.',
-      ]
-    : [];
-}
 
 /**
  * The smallest cluster that has room for the traitors which the default options promise. Undefined if they promise none.
@@ -47,8 +18,8 @@ export function sizeForTraitors(system: System): number | undefined {
 }
 
 /** Whether the options may change the promise. */
-export function promiseDependsOnOptions({ byzantine, hasOwnByzantine }: System): boolean {
-  return typeof byzantine === 'function' && !hasOwnByzantine;
+export function promiseDependsOnOptions({ byzantine }: System): boolean {
+  return typeof byzantine === 'function';
 }
 
 /** Whether the default options switch the promise off. */
@@ -79,17 +50,4 @@ function sizeWith(system: System, options: unknown): number | undefined {
     if (traitors > 0 && nodes >= traitors + Math.max(2, quorum)) return nodes;
   }
   return undefined;
-}
-
-function byDefault(system: System): { readonly given?: unknown; readonly failure?: string } {
-  const { byzantine } = system;
-  if (typeof byzantine !== 'function') return { given: byzantine };
-  try {
-    // A function of the adapter's own may expect other arguments.
-    const given: unknown = byzantine.call(system, defaultOptionsOf(system.options).values, SIZES.usual);
-    if (isPromise(given)) given.then(undefined, () => {});
-    return { given };
-  } catch (error) {
-    return { failure: messageOf(error) };
-  }
 }

@@ -43,8 +43,7 @@ export function checkFields(
   const absent = Object.keys(fields).filter((name) => isAbsent(written[name]));
   const unknown = Object.keys(written).filter((name) => !Object.hasOwn(fields, name) && !isAbsent(written[name]));
   for (const name of unknown) {
-    const isMeant = (field: FieldRule) => !field.mayBeOwn && fits(written[name], field);
-    const meant = absent.find((each) => isSlipFor(name, each) && isMeant(fields[each] as FieldRule));
+    const meant = absent.find((each) => isSlipFor(name, each) && fits(written[name], fields[each] as FieldRule));
     if (meant) throw place.error(`has an unknown field ${place.name(name)}`, `Did you mean \`${meant}\`?`);
   }
   for (const name of required.filter((each) => absent.includes(each))) {

@@ -1,11 +1,10 @@
-import { messageOf } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
 import type { MachineId } from '../../ports/programs.js';
 import type { Companion } from '../companions.js';
 import { nodeTraitsOf } from '../node-traits.js';
 import type { NodeCommand, ServerImage, System } from '../system.js';
 import { defaultOptionsOf, withOptions } from './by-options.js';
-import { AdapterPart, checkFields, isAbsent, type RawFields } from './check-fields.js';
+import { AdapterPart, checkFields, isAbsent } from './check-fields.js';
 import { clientMachineOf } from './client-program.js';
 import { type CommandFactory, completeCommand } from './complete-node.js';
 import { COMPANION_FIELDS } from './fields.js';
@@ -18,14 +17,16 @@ const NAME = /^[a-z\d][\w.-]{0,62}$/i;
 const TAKEN = /^(n\d+|localhost|clients)$/;
 
 /**
- * The companions that a system has with these parsed options. An adapter's own field of that name gives none.
+ * The companions that a system has with these parsed options.
  *
  * @throws AssayError `plugin`, naming the field
  */
 export function companionsOf(system: System, options: unknown): Companions {
-  const own = isAbsent(system.companions) || failureByDefault(system) !== undefined ? {} : writtenFor(system, options);
-  const written = { ...(namesMachines(own) && own), ...clientMachineOf(system, options) };
-  if (!namesMachines(written)) return {};
+  const own = typeof system.companions === 'function' ? system.companions(options as never) : system.companions;
+  const entries = Object.entries({ ...own, ...clientMachineOf(system, options) }).filter(
+    ([, given]) => !isAbsent(given),
+  );
+  if (entries.length === 0) return {};
   const place = new AdapterPart(system.name).in('companions');
   const { guest, image } = nodeTraitsOf(withOptions(system, options));
   const server = guest ?? image;
@@ -35,7 +36,6 @@ export function companionsOf(system: System, options: unknown): Companions {
   const owners = new Map(
     Object.entries(server.perNode ?? {}).flatMap(([id, own]) => (own?.hostNames ?? []).map((name) => [name, id])),
   );
-  const entries = Object.entries(written).filter(([, given]) => !isAbsent(given));
   return Object.fromEntries(
     entries.map(([id, given]) => {
       const companion = completeCompanion(id, given, place);
@@ -57,41 +57,6 @@ export function checkCompanions(system: System): void {
   if (isComplete) companionsOf(system, values);
 }
 
-/** A sentence if `companions` is ignored, although it may be meant for Assay. */
-export function warnIfCompanionsIgnored(system: System): string[] {
-  if (isAbsent(system.companions)) return [];
-  const failure = failureByDefault(system);
-  if (failure !== undefined) return [`Assay ignores \`companions\`, which fails with the default options: ${failure}`];
-  const { values, isComplete } = defaultOptionsOf(system.options);
-  const written = isComplete ? writtenFor(system, values) : undefined;
-  const isDoubtful = isObject(written) && Object.values(written).some(isObject) && !namesMachines(written);
-  return isDoubtful ? ['Assay ignores `companions`, because no entry has a `program` or an `image`.'] : [];
-}
-
-function writtenFor(system: System, options: unknown): unknown {
-  return typeof system.companions === 'function' ? system.companions(options as never) : system.companions;
-}
-
-/** A function of the adapter's own may expect other arguments than the options. */
-function failureByDefault(system: System): string | undefined {
-  if (typeof system.companions !== 'function') return undefined;
-  const { values, isComplete } = defaultOptionsOf(system.options);
-  try {
-    if (isComplete) writtenFor(system, values);
-    return undefined;
-  } catch (error) {
-    return messageOf(error);
-  }
-}
-
-function namesMachines(written: unknown): written is RawFields {
-  return isObject(written) && Object.values(written).some(hasFiles);
-}
-
-function hasFiles(given: unknown): boolean {
-  return isObject(given) && !(isAbsent(given.program) && isAbsent(given.image));
-}
-
 function completeCompanion(id: MachineId, given: unknown, outer: AdapterPart): Companions[MachineId] {
   if (!NAME.test(id)) {
     throw outer.error(
@@ -101,7 +66,7 @@ function completeCompanion(id: MachineId, given: unknown, outer: AdapterPart): C
   }
   const place = outer.in(id);
   if (isObject(given)) checkFields(given, COMPANION_FIELDS, place);
-  if (!isObject(given) || !hasFiles(given)) {
+  if (!isObject(given) || (isAbsent(given.program) && isAbsent(given.image))) {
     const wayOut = "For example, write { program: './driver' }, or { image: 'debian' }.";
     throw place.error(`has no \`program\` or \`image\` in ${outer.name(id)}`, wayOut);
   }

@@ -6,10 +6,10 @@ import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
 import { nearestSize, type Weakness } from '../system-groups.js';
 import { defaultOptionsOf, type FieldConversion, normalizeFields, noteComputedDefault } from './by-options.js';
-import { isCustomByzantineField, isOffByDefault, sizeForTraitors, warnIfByzantineIgnored } from './byzantine.js';
+import { isOffByDefault, sizeForTraitors } from './byzantine.js';
 import { AdapterPart, checkFields, isAbsent, type RawFields, withInherited } from './check-fields.js';
 import { completeClient } from './client-program.js';
-import { checkCompanions, warnIfCompanionsIgnored } from './companions.js';
+import { checkCompanions } from './companions.js';
 import { completeNode } from './complete-node.js';
 import type { DeclaredWeaknesses } from './definition.js';
 import {
@@ -81,8 +81,6 @@ export function completeSystem(definition: object): System {
   noteComputedDefault(system, 'offers', []);
   if (lacksClient) Object.assign(system, { client: noClient, lacksClient });
   else delete system.lacksClient;
-  if (isCustomByzantineField(system as unknown as System)) system.hasOwnByzantine = true;
-  else delete system.hasOwnByzantine;
   completeSize(system);
   if (isOffByDefault(system as unknown as System)) system.isByzantineOff = true;
   else delete system.isByzantineOff;
@@ -101,7 +99,7 @@ export function unreadFields(system: System): string[] {
   const unread = (object: object, fields: object) =>
     Object.keys(object).filter((name) => !Object.hasOwn(fields, name) && !DERIVED_FIELDS.some((each) => each === name));
   const ofNode = unread(system.node, NODE_FIELDS[system.node.kind]).map((name) => `node.${name}`);
-  return [...unread(system, SYSTEM_FIELDS), ...(system.hasOwnByzantine ? ['byzantine'] : []), ...ofNode];
+  return [...unread(system, SYSTEM_FIELDS), ...ofNode];
 }
 
 /**
@@ -118,12 +116,7 @@ export function misplacedFields(system: System): string[] {
     if (name !== 'consistency' || !resemblesConsistency(Reflect.get(system, name))) return [];
     return `Assay ignores \`consistency\`. Set it only once, in the call to \`defineSystem\`, to one of ${CONSISTENCIES.join(', ')}.`;
   });
-  return [
-    ...misplaced,
-    ...warnIfCompanionsIgnored(system),
-    ...warnIfByzantineIgnored(system),
-    ...warnIfMaintenanceIgnored(system),
-  ];
+  return [...misplaced, ...warnIfMaintenanceIgnored(system)];
 }
 
 function requireConsistent(system: System, place: AdapterPart): void {

@@ -31,8 +31,6 @@ export interface FieldRule {
    * cannot depend on the options.
    */
   readonly readAs?: 'value' | 'function' | 'either';
-  /** Whether older adapters may have this name, or a similar one, for a field of their own. Default: false. */
-  readonly mayBeOwn?: boolean;
   /** The fields of the value, if it is an object. */
   readonly fields?: FieldRules;
   /** Those of `fields` that it must have. */
@@ -84,8 +82,8 @@ export const FIELD_GROUPS = {
   promises: {
     consistency: CONSISTENCY_FIELD,
     isolation: either(oneOf(...ISOLATION_LEVELS)),
-    // `tolerance.ts` checks it, unless it is the adapter's own.
-    byzantine: { schema: z.unknown(), is: 'an object', mayBeOwn: true },
+    // `tolerance.ts` checks it.
+    byzantine: { schema: z.unknown(), is: 'an object' },
     electionMs: called(AMOUNT),
     steadiness: called(
       objectOf({
@@ -111,7 +109,7 @@ export const FIELD_GROUPS = {
     mayStayDown: value(FLAG),
     leastThroughput: called(AMOUNT),
     mostClients: called(AMOUNT),
-    mostValueBytes: { ...called({ schema: z.number().min(64), is: 'a number of at least 64' }), mayBeOwn: true },
+    mostValueBytes: called({ schema: z.number().min(64), is: 'a number of at least 64' }),
     takesAnyJson: value(FLAG),
     ownWorkloads: value(LIST),
     workloadsRunAlone: value(FLAG),
@@ -130,9 +128,8 @@ export const FIELD_GROUPS = {
     afterStart: CODE,
     transferLeadership: CODE,
     changeMembership: CODE,
-    // `maintenance.ts` checks these two.
-    maintenanceActions: { ...value(TEXTS), schema: z.unknown(), mayBeOwn: true },
-    runMaintenance: { ...CODE, schema: z.unknown(), mayBeOwn: true },
+    maintenanceActions: value(TEXTS),
+    runMaintenance: CODE,
     slowApply: CODE,
     returnsEmpty: value(FLAG),
     leastMembers: value(SIZE),
@@ -197,8 +194,8 @@ export const SYSTEM_FIELDS: FieldRules = {
     node: value(OBJECT),
     defaultNodes: value(SIZE),
     client: { schema: z.union([CODE.schema, anyObject]), is: 'a function, or { program, command }' },
-    // `companions.ts` checks it, unless it is the adapter's own.
-    companions: { schema: z.unknown(), is: 'machines by name' },
+    // `companions.ts` checks the machines.
+    companions: { schema: z.union([CODE.schema, anyObject]), is: 'an object with machines by name, or a function' },
     testCommands: value({
       schema: z.union([z.boolean(), anyObject]),
       is: 'true, false or an object',
@@ -226,7 +223,6 @@ export const DERIVED_FIELDS = [
   'programOfClient',
   'lacksStatus',
   'assumedNodes',
-  'hasOwnByzantine',
   'promisedByzantine',
   'isByzantineOff',
   'settingsHash',

@@ -1,6 +1,5 @@
 import { distance } from 'fastest-levenshtein';
 import { isObject } from '../../kernel/is-object.js';
-import { looksLikeTolerance } from './byzantine.js';
 import type { AdapterPart, RawFields } from './check-fields.js';
 import { CONSISTENCIES, CONSISTENCY_FIELD, FIELD_GROUPS } from './fields.js';
 
@@ -77,7 +76,7 @@ function isGroup(name: string, value: unknown): boolean {
   if (!isObject(value) || name === 'computed') return false;
   if (name === 'promises') return true;
   const fields = Object.keys(value);
-  const isOwn = (field: string) => nearest(field) === 'byzantine' && !looksLikeTolerance(value[field]);
+  const isOwn = (field: string) => nearest(field) === 'byzantine' && typeof Object(value[field]).traitors !== 'number';
   if (NAMES.includes(name)) return fields.some((field) => nearest(field) !== undefined && !isOwn(field));
   return name !== 'steadiness' && fields.length > 0 && fields.every((field) => GROUP_OF.has(field) && !isOwn(field));
 }

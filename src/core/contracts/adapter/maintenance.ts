@@ -1,9 +1,7 @@
 import type { System } from '../system.js';
 
-/** Why Assay cannot use `maintenanceActions`. That is no error, because an adapter may have its own fields of these names. */
+/** Why Assay cannot use `maintenanceActions`. That is no error, because an adapter may inherit them from another. */
 export function flawOfMaintenance({ maintenanceActions: actions = [], runMaintenance }: System): string | undefined {
-  if (!Array.isArray(actions) || actions.some((action) => typeof action !== 'string'))
-    return '`maintenanceActions` must be a list of strings';
   if (actions.length === 0 || typeof runMaintenance === 'function') return undefined;
   return '`maintenanceActions` needs the function `runMaintenance`, in the adapter or in the `answers` of its client program';
 }

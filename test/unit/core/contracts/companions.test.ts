@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { companionsOf } from '../../../../src/core/contracts/adapter/companions.js';
-import { misplacedFields } from '../../../../src/core/contracts/adapter/complete-system.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
 import raft from '../../../../src/systems/raft.js';
 import { REGISTERS } from '../../../support/short-adapters.js';
@@ -26,6 +25,9 @@ describe("an adapter's companions", () => {
     [{ a: { image }, b: { image, hostNames: ['a'] } }, 'the name a, which a uses'],
     [{ '../a': { image } }, 'has an auxiliary machine with the invalid name "../a"'],
     [{ a: { image }, b: {} }, 'no `program` or `image` in `companions.b`'],
+    [{ a: { imgae: image } }, 'unknown field `companions.a.imgae`'],
+    [{ a: 'debian' }, 'no `program` or `image` in `companions.a`'],
+    [3, 'has 3 as `companions`'],
     [{ a: { image, comand: 'x' } }, 'unknown field `companions.a.comand`'],
     [{ a: { image, callUs: 0 } }, 'has 0 as `companions.a.callUs`'],
   ])('are refused when it loads: %j', (companions, message) => {
@@ -34,22 +36,5 @@ describe("an adapter's companions", () => {
 
   it('need nodes that are servers', () => {
     expect(() => defineSystem({ ...raft, companions: { a: { image } } })).toThrow('its nodes are not servers');
-  });
-
-  it.each([[['n1']], [3], [{ n1: 'n2' }], [(id: string) => [id]]])(
-    'leave its own field of that name alone: %j',
-    (own) => {
-      const system = having(own);
-      expect(system.companions).toBe(own);
-      expect([companionsOf(system, {}), misplacedFields(system)]).toEqual([{}, []]);
-    },
-  );
-
-  it.each([
-    [{ a: { imgae: image } }, 'no entry has a `program` or an `image`'],
-    [(id: string) => id.slice(1), 'fails with the default options'],
-  ])('are ignored with a warning if they may be its own: %j', (own, warning) => {
-    expect(companionsOf(having(own), {})).toEqual({});
-    expect(misplacedFields(having(own)).join()).toContain(warning);
   });
 });

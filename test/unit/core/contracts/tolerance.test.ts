@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { z } from 'zod';
 import { progressLimitsOf } from '../../../../src/checkers/liveness/limits.js';
-import { misplacedFields } from '../../../../src/core/contracts/adapter/complete-system.js';
 import { keepsSize, type System } from '../../../../src/core/contracts/system.js';
 import { chooseTargets } from '../../../../src/core/contracts/targets.js';
 import { toleranceOf } from '../../../../src/core/contracts/tolerance.js';
@@ -117,36 +115,16 @@ describe('the promise to tolerate traitors', () => {
   });
 });
 
-describe("an adapter's own field", () => {
-  it.each([[['n1']], [{ traitors: ['n1'] }], ['silent'], [async (node: string) => node.toUpperCase()]])(
-    'named `byzantine` stays as it is, and promises nothing: %j',
-    (own) => {
-      const system = having({ byzantine: own });
-      expect(system).toMatchObject({ byzantine: own, defaultNodes: 3 });
-      expect(toleranceOf(system, {}, 4)).toBeUndefined();
-      expect(misplacedFields(system)).toEqual([]);
-    },
-  );
-
-  it.each([[({ bft }: { bft: boolean }) => bft], [() => undefined], [{ traitors: 1, mode: 'silent' }]])(
-    'that only resembles the promise gets a warning, and no error: %s',
-    (own) => {
-      const system = having({ byzantine: own, options: z.object({ bft: z.boolean().default(false) }) });
-      expect([toleranceOf(system, { bft: true }, 4), keepsSize(system)]).toEqual([undefined, false]);
-      expect(misplacedFields(system)).toEqual([expect.stringContaining('in `promises`')]);
-    },
-  );
-
-  it('earns a warning if it may be meant as the promise', () => {
-    expect(misplacedFields(having({ byzantine: true }))).toEqual([
-      expect.stringContaining('To declare Byzantine fault tolerance'),
-    ]);
-    const failing = having({ byzantine: (node: string) => node.toUpperCase() });
-    expect(misplacedFields(failing)).toEqual([expect.stringContaining('fails with the default options')]);
+describe('a field `byzantine` outside the group', () => {
+  it('is the promise too, so that a malformed one is refused', () => {
+    expect(toleranceOf(having({ byzantine: { traitors: 1 } }), {}, 4)?.traitors).toBe(1);
+    expect(() => having({ byzantine: true })).toThrow('has true as `byzantine`');
+    expect(() => having({ byzantine: { traitors: 1, mode: 'silent' } })).toThrow('unknown field `byzantine.mode`');
+    expect(() => having({ Byzantine: { traitors: 1 } })).toThrow('has an unknown field `Byzantine`');
   });
 
-  it('is taken neither for a slip of the pen nor for a group', () => {
-    const own = { Byzantine: 1, modes: { byzantine: true }, limits: { byzantine: 2 } };
+  it("does not make a group of the adapter's own settings", () => {
+    const own = { modes: { byzantine: true }, limits: { byzantine: 2 } };
     expect(having(own)).toMatchObject(own);
     expect(() => having({ limits: { byzantine: { traitors: 1 } } })).toThrow('has `byzantine` in `limits`');
   });
