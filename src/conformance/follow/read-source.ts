@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { textOf } from '../../core/reading/read-text.js';
+import { textOf } from '../../core/reading/encoding.js';
 
 /** The text of a specification, with LF for every line end. @throws AssayError `not-found` or `bad-file` */
 export function readSource(file: string, wayOut: string): string {
-  return textOf(bytesOf(file, wayOut)).replaceAll('\r\n', '\n');
+  return textOf(bytesOf(file, wayOut), file).replaceAll('\r\n', '\n');
 }
 
 export function bytesOf(file: string, wayOut: string): Buffer {

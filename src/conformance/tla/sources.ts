@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { textOf } from '../../core/reading/read-text.js';
+import { encodingOf, textOf } from '../../core/reading/encoding.js';
 import { bytesOf } from '../follow/read-source.js';
 import type { Location } from './requests.js';
 
@@ -92,8 +92,8 @@ export class Sources {
   private add(module: string): void {
     const file = join(this.folder, `${module}.tla`);
     const bytes = bytesOf(file, 'Give the path of a TLA+ module.');
-    const whole = textOf(bytes).replaceAll('\r\n', '\n');
-    if (/^(fffe|feff)/.test(bytes.toString('hex', 0, 2))) this.recoded.set(module, whole);
+    const whole = textOf(bytes, file).replaceAll('\r\n', '\n');
+    if (encodingOf(bytes) !== 'utf-8') this.recoded.set(module, whole);
     // TLA+ ignores what stands before the module, and after its end.
     const start = startOf(module, whole, file);
     const algorithm = whole.search(/--(fair\s+)?algorithm\b/);

@@ -75,7 +75,7 @@ export async function headOf(bytes: AsyncIterable<Uint8Array>): Promise<Uint8Arr
 }
 
 /** The first bytes of a stream, and the whole stream including them. */
-async function begun(
+export async function begun(
   bytes: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly first: Uint8Array; readonly whole: AsyncGenerator<Uint8Array> }> {
   const rest = bytes[Symbol.asyncIterator]();

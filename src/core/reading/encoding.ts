@@ -1,92 +1,83 @@
+// Text is UTF-8, or UTF-16 after a byte order mark, as the `>` of Windows PowerShell 5 writes it. Other bytes are an
+// error: a decoder would replace them all by U+FFFD, and different values would then be equal.
 import { isUtf8 } from 'node:buffer';
 import { AssayError } from '../kernel/errors.js';
+import { begun } from './decompress.js';
+import { NEWLINE, newlinesIn, wholeLines } from './whole-lines.js';
 
 const CARRIAGE_RETURN = 0x0d;
-const NEWLINE = 0x0a;
+const UTF8 = 'utf-8';
+const MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+
+export function encodingOf(bytes: Uint8Array): string {
+  return MARKS[Buffer.from(bytes.subarray(0, 2)).toString('hex')] ?? UTF8;
+}
+
+/** The text of a whole file, without its byte order mark. @throws AssayError `bad-file` */
+export function textOf(bytes: Uint8Array, file: string): string {
+  return decoderOf(bytes, file)(bytes);
+}
+
+/** Like {@link textOf}, for a text from which no value is taken. Other bytes become U+FFFD. */
+export function lossyTextOf(bytes: Uint8Array): string {
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
 
 /**
- * Converts a text to UTF-8 without a byte order mark. Reads UTF-8 and UTF-16, with or without a mark: the `>` of
- * Windows PowerShell 5 writes UTF-16. If lines end with a carriage return alone, as on an old Mac, they get newlines.
+ * A history or trace as UTF-8 without a byte order mark, in the pieces of {@link wholeLines}. Its last character may be
+ * incomplete, because its writer may have been killed.
  *
- * @throws AssayError `bad-file` for UTF-32, which no tool writes by default
+ * @throws AssayError `bad-file`
  */
 export async function* asUtf8(bytes: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
-  let convert: ((piece: Uint8Array, last: boolean) => Uint8Array) | undefined;
-  let begun: Uint8Array = new Uint8Array(0);
-  for await (let piece of bytes) {
-    if (convert === undefined) {
-      piece = begun.length === 0 ? piece : Buffer.concat([begun, piece]);
-      begun = piece;
-      if (piece.length < 4) continue;
-      const found = encodingOf(piece, file);
-      convert = converter(found.name, piece.subarray(found.mark));
-      piece = piece.subarray(found.mark);
+  const { first, whole } = await begun(bytes);
+  const decode = decoderOf(first, file);
+  const isRecoded = encodingOf(first) !== UTF8;
+  async function* recoded(): AsyncGenerator<Uint8Array> {
+    for await (const piece of whole) yield Buffer.from(decode(piece, { stream: true }));
+  }
+  let line = 1;
+  for await (const piece of wholeLines(isRecoded ? recoded() : whole)) {
+    // The readers take bytes, and `isUtf8` is many times as fast as the decoder.
+    if (!isUtf8(piece)) decode(piece, { stream: true, line });
+    if (line === 1 && !piece.includes(NEWLINE) && piece.subarray(0, -1).includes(CARRIAGE_RETURN)) {
+      const wayOut = `Convert them to newlines: tr '\\r' '\\n' < ${file}`;
+      throw new AssayError('bad-file', `the lines of ${file} end with a carriage return alone`, wayOut);
     }
-    const converted = convert(piece, false);
-    if (converted.length > 0) yield converted;
+    yield line === 1 && piece[0] === 0xef && piece[1] === 0xbb && piece[2] === 0xbf ? piece.subarray(3) : piece;
+    line += newlinesIn(piece);
   }
-  // If the text was too short to detect an encoding, pass it on unchanged.
-  if (convert === undefined) yield begun;
-  else yield convert(new Uint8Array(0), true);
 }
 
-type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
+/** `line` is the number of the line with which the bytes begin. */
+type Decode = (bytes: Uint8Array, options?: { readonly stream?: boolean; readonly line?: number }) => string;
 
-function encodingOf(start: Uint8Array, file: string): { readonly name: Encoding; readonly mark: number } {
-  const [first, second, third, fourth] = start;
-  if (first === 0xef && second === 0xbb && third === 0xbf) return { name: 'utf-8', mark: 3 };
-  const little = first === 0xff && second === 0xfe;
-  if ((little && third === 0 && fourth === 0) || (first === 0 && second === 0 && third === 0xfe)) {
-    throw new AssayError('bad-file', `${file} is written in UTF-32`, 'Write it as UTF-8: iconv -f UTF-32 -t UTF-8');
+function decoderOf(start: Uint8Array, file: string): Decode {
+  // Such bytes are valid, so the decoder would accept them.
+  if (lossyTextOf(start.subarray(0, 4)).includes('\0')) {
+    throw new AssayError(
+      'bad-file',
+      `${file} has zero bytes at its start: it is not text, or it is UTF-32, or UTF-16 without a byte order mark`,
+      `If it is text, convert it from its encoding, for example: iconv -f UTF-16LE -t UTF-8 ${file}`,
+    );
   }
-  if (little) return { name: 'utf-16le', mark: 2 };
-  if (first === 0xfe && second === 0xff) return { name: 'utf-16be', mark: 2 };
-  // Detect UTF-16 without a mark: histories begin with ASCII characters, in which every second byte is then zero.
-  if (first !== 0 && second === 0 && third !== 0 && fourth === 0) return { name: 'utf-16le', mark: 0 };
-  if (first === 0 && second !== 0 && third === 0 && fourth !== 0) return { name: 'utf-16be', mark: 0 };
-  return { name: 'utf-8', mark: 0 };
-}
-
-function converter(encoding: Encoding, start: Uint8Array): (piece: Uint8Array, last: boolean) => Uint8Array {
-  const decoder = encoding === 'utf-8' ? undefined : new TextDecoder(encoding);
-  const encoder = new TextEncoder();
-  const recode = (piece: Uint8Array, last: boolean) =>
-    decoder === undefined ? piece : encoder.encode(decoder.decode(piece, { stream: !last }));
-  const sample = new TextDecoder(encoding).decode(start);
-  if (!sample.includes('\r') || sample.includes('\n')) return recode;
-  return (piece, last) => recode(piece, last).map((byte) => (byte === CARRIAGE_RETURN ? NEWLINE : byte));
-}
-
-/**
- * Replaces each invalid UTF-8 byte with U+FFFD and its two hexadecimal digits. Such bytes come from a legacy code page
- * or from damage. The digits keep distinct values distinct, whatever the code page was.
- */
-export function escapeInvalidBytes(bytes: Uint8Array): Uint8Array {
-  if (isUtf8(bytes)) return bytes;
-  const escaped = Buffer.allocUnsafe(bytes.length * (REPLACEMENT.length + 2));
-  let end = 0;
-  for (let at = 0; at < bytes.length; ) {
-    const first = bytes[at] as number;
-    const length = lengthOfLetter(first);
-    if (length > 0 && (length === 1 || isUtf8(bytes.subarray(at, at + length)))) {
-      for (const last = at + length; at < last; ) escaped[end++] = bytes[at++] as number;
-      continue;
+  const decoder = new TextDecoder(encodingOf(start), { fatal: true });
+  return (bytes, { stream = false, line = 1 } = {}) => {
+    try {
+      return decoder.decode(bytes, { stream });
+    } catch (cause) {
+      if (decoder.encoding !== UTF8) {
+        const message = `${file} has the byte order mark of UTF-16, but is not valid UTF-16`;
+        throw new AssayError('bad-file', message, 'Write it again, as UTF-8.', { cause });
+      }
+      const replaced = Buffer.from(Buffer.from(bytes).toString());
+      const invalid = replaced.findIndex((byte, at) => byte !== bytes[at]);
+      throw new AssayError(
+        'bad-file',
+        `${file}, line ${line + newlinesIn(replaced.subarray(0, invalid))} has bytes that are not UTF-8`,
+        `Correct that line, or convert the file from its encoding, for example: iconv -f LATIN1 -t UTF-8 ${file}`,
+        { cause },
+      );
     }
-    for (const byte of REPLACEMENT) escaped[end++] = byte;
-    escaped[end++] = DIGITS.charCodeAt(first >> 4);
-    escaped[end++] = DIGITS.charCodeAt(first & 0xf);
-    at++;
-  }
-  return escaped.subarray(0, end);
-}
-
-/** U+FFFD in UTF-8. */
-const REPLACEMENT = [0xef, 0xbf, 0xbd];
-const DIGITS = '0123456789ABCDEF';
-
-/** Number of bytes of the UTF-8 character that begins with `first`. 0 if no character does. */
-function lengthOfLetter(first: number): number {
-  if (first < 0x80) return 1;
-  if (first < 0xc2 || first > 0xf4) return 0;
-  return first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+  };
 }

@@ -43,7 +43,7 @@ export async function* readLineBatches(file: string, bytes = readBytes(file)): A
   if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];
 }
 
-/** Like {@link readLineBatches}, for a trace that another program wrote: it may also be in UTF-16. */
+/** Like {@link readLineBatches}, for a trace that another program wrote: {@link asUtf8} checks its encoding. */
 export function readTraceLines(file: string): AsyncGenerator<readonly Line[]> {
   return readLineBatches(file, asUtf8(readBytes(file), file));
 }

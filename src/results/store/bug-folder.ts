@@ -2,6 +2,7 @@ import { accessSync, constants, existsSync, readdirSync, readFileSync, rmSync } 
 import { basename, dirname, join, relative } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrThrow, groupBy } from '../../core/kernel/maps.js';
+import { lossyTextOf } from '../../core/reading/encoding.js';
 import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
 import { readText } from '../../core/reading/read-text.js';
 import { type Bug, bugFileSchema, type NightlyHistory, nightsFileSchema } from './bugs.js';
@@ -158,7 +159,7 @@ function readBug(folder: string): Bug {
 
 /** Undefined if the file is missing or empty. */
 function readNote(file: string): string | undefined {
-  const text = isFile(file) ? readText(file) : '';
+  const text = isFile(file) ? readText(file, lossyTextOf) : '';
   refuseMergeConflict(file, text);
   return text.trim().replace(/\s+/g, ' ') || undefined;
 }

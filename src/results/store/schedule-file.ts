@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { z } from 'zod';
-import { asUtf8 } from '../../core/reading/encoding.js';
+import { textOf } from '../../core/reading/encoding.js';
 import { isFile } from '../../core/reading/files.js';
-import { decoded, readBytes } from '../../core/reading/read-bytes.js';
+import { readBytes } from '../../core/reading/read-bytes.js';
 import { parseEditedJson } from './edited-json.js';
 import { RUN_RECORD_FILE } from './results.js';
 import { type RunOptions, runOptionsSchema } from './run-record.js';
@@ -35,8 +36,7 @@ export function scheduleText({ nemeses: _, schedule, ...options }: ScheduledRun)
 
 /** @throws AssayError `not-found` or `bad-file`, naming the file, the line and the key */
 export async function readScheduleFile(file: string): Promise<ScheduledRun> {
-  let text = '';
-  for await (const piece of decoded(asUtf8(readBytes(file), file))) text += piece;
+  const text = textOf(await buffer(readBytes(file)), file);
   const wayOut = `Correct the file, or run \`assay shrink RUN\` to write a new ${SCHEDULE_FILE}.`;
   const { format: _, ...options } = parseEditedJson(file, text, fileSchema, { what: 'a schedule', wayOut });
   return { ...options, nemeses: [] };

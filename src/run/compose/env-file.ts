@@ -1,6 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import { readText } from '../../core/reading/read-text.js';
 import { interpolate, type Variables } from './interpolation.js';
-import { readComposeText } from './text-file.js';
 
 /** What Compose takes for a space around a name. Text from web pages often has the no-break space, U+00A0. */
 const SPACE = '[ \\t\\v\\f\\u0085\\u00a0]';
@@ -31,7 +31,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  * @throws AssayError `bad-file`
  */
 export function readEnvFile(path: string, outer: Variables, isRaw = false): Record<string, string> {
-  const text = readComposeText(path, outer.onWarning);
+  const text = readText(path).replace(/\r\n?/g, '\n');
   const values = new Map<string, string>();
   const variables = { ...outer, get: (name: string) => outer.get(name) ?? values.get(name) };
   const endOfLine = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);

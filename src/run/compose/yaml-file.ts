@@ -2,8 +2,8 @@ import { createRequire } from 'node:module';
 import type { Document, YAMLError } from 'yaml';
 import type { z } from 'zod';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { readText } from '../../core/reading/read-text.js';
 import { interpolate, type Variables } from './interpolation.js';
-import { readComposeText } from './text-file.js';
 
 /** One document of a compose file, with its anchors resolved and its variables replaced. */
 export interface YamlDocument {
@@ -33,7 +33,7 @@ function yaml(): typeof import('yaml') {
 export function readYaml(path: string, variables: Variables): YamlDocument[] {
   const { isScalar, LineCounter, parseAllDocuments } = yaml();
   const lineCounter = new LineCounter();
-  const text = readComposeText(path, variables.onWarning);
+  const text = readText(path).replace(/\r\n?/g, '\n');
   const documents = parseAllDocuments(text, {
     merge: true,
     intAsBigInt: true,

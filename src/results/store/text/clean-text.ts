@@ -1,13 +1,12 @@
-import { asUtf8, escapeInvalidBytes } from '../../../core/reading/encoding.js';
+import { asUtf8 } from '../../../core/reading/encoding.js';
 import { MIN_SKIPPED_LINE_COST, SkippedTextLimit } from '../../../core/reading/skipped-text-limit.js';
+import { NEWLINE, newlinesIn } from '../../../core/reading/whole-lines.js';
 import { DecorationStripper } from './decoration.js';
-import { wholeLines } from './whole-lines.js';
 
 /** How many bytes are read to detect a text's format and its decoration (see {@link DecorationStripper}). */
 const HEAD = 64 * 1024;
 const LONGEST_INDENT = 256;
 const TAB = 0x09;
-const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;
 const ESCAPE = 0x1b;
@@ -18,16 +17,16 @@ export interface CleanText {
   readonly head: string;
   /** The whole text as UTF-8. Pieces end at line ends, except within very long lines. Can be read only once. */
   readonly pieces: AsyncIterable<Uint8Array>;
-  /** What was skipped or replaced, in sentences. Complete once the text is read. */
+  /** What was skipped, in sentences. Complete once the text is read. */
   notes(): string[];
 }
 
 /**
- * Cleans the text of a foreign history: converts its encoding and line ends, and removes byte order marks, terminal
+ * Cleans the text of a foreign history: converts it to UTF-8, and removes byte order marks, terminal
  * colours, log prefixes and lines above the records. Values stay unchanged, and lines keep their numbers.
  */
 export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string): Promise<CleanText> {
-  const lines = wholeLines(asUtf8(bytes, file));
+  const lines = asUtf8(bytes, file);
   const begun: Uint8Array[] = [];
   let length = 0;
   const filler = new SkippedTextLimit(file);
@@ -40,22 +39,19 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
     length += length > 0 ? next.value.length : withoutLeadingBlanks(next.value).length;
     if (length > 0) continue;
     blank++;
-    filler.skip(Math.max(next.value.length, MIN_SKIPPED_LINE_COST * newlines(next.value)));
+    filler.skip(Math.max(next.value.length, MIN_SKIPPED_LINE_COST * newlinesIn(next.value)));
   }
   const decoder = new TextDecoder();
   const headOf = (pieces: readonly Uint8Array[]) =>
     decoder.decode(withoutLeadingBlanks(Buffer.concat(pieces.slice(blank))).subarray(0, HEAD));
   const blankLines = begun.slice(0, blank + 1).reduce((sum, piece) => sum + leadingNewlines(piece), 0);
   const decoration = new DecorationStripper(headOf(begun), blankLines);
-  let foreign = 0;
-  const cleaned = (piece: Uint8Array): Uint8Array => {
-    const utf8 = escapeInvalidBytes(piece);
-    if (utf8 !== piece) foreign++;
+  const cleaned = (utf8: Uint8Array): Uint8Array => {
     const clean =
       decoration.isPresent || utf8.includes(ESCAPE)
         ? new TextEncoder().encode(decoration.remove(decoder.decode(utf8)))
         : utf8;
-    if (decoration.isPresent) decoration.countLines(newlines(utf8));
+    if (decoration.isPresent) decoration.countLines(newlinesIn(utf8));
     filler.keep(clean.length);
     filler.skip(utf8.length - clean.length);
     return clean;
@@ -65,13 +61,7 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
     yield* head.splice(0);
     for await (const piece of lines) yield cleaned(piece);
   }
-  const notes = () => [
-    ...decoration.notes(),
-    ...(foreign > 0
-      ? [`${file} contains bytes that are not UTF-8; each is shown as \ufffd with its two hexadecimal digits`]
-      : []),
-  ];
-  return { head: headOf(head), pieces: pieces(), notes };
+  return { head: headOf(head), pieces: pieces(), notes: () => decoration.notes() };
 }
 
 /** Skips leading blank lines, and also a very long indentation of the first other line. */
@@ -85,11 +75,5 @@ function withoutLeadingBlanks(bytes: Uint8Array): Uint8Array {
 const isBlank = (byte: number): boolean => byte === SPACE || (byte >= TAB && byte <= CARRIAGE_RETURN);
 
 function leadingNewlines(bytes: Uint8Array): number {
-  return newlines(bytes.subarray(0, bytes.length - withoutLeadingBlanks(bytes).length));
-}
-
-function newlines(bytes: Uint8Array): number {
-  let lines = 0;
-  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) lines++;
-  return lines;
+  return newlinesIn(bytes.subarray(0, bytes.length - withoutLeadingBlanks(bytes).length));
 }

@@ -72,9 +72,7 @@ const DRESSES: Readonly<Record<string, (text: string) => string | Uint8Array>> =
   'a byte-order mark': (text) => `\ufeff${text}`,
   'UTF-16 with a mark': (text) => utf16(`\ufeff${text}`),
   'big-endian UTF-16 with a mark': (text) => utf16(`\ufeff${text}`, true),
-  'UTF-16 without a mark': (text) => utf16(text),
   'Windows line ends': (text) => text.replaceAll('\n', '\r\n'),
-  'carriage returns as line ends': (text) => text.replaceAll('\n', '\r'),
   'empty lines': (text) => `\n\n${text.replaceAll('\n', '\n\n')}`,
   'spaces at line ends': (text) => text.replaceAll('\n', '  \t\n'),
   'no line end at the end': (text) => text.trimEnd(),
@@ -112,18 +110,25 @@ describe('the text of a history', () => {
     expect(events[0]).toMatchObject({ value: 'é  \x1b[31mred\x1b[0m ; {' });
   });
 
-  it('keeps the line ends inside a value, unless every line of the file ends in the same way', async () => {
+  it('keeps the line ends inside a value', async () => {
     const long = edn.replaceAll('a | b', 'a\r\nb');
     expect((await read(long)).events[0]).toMatchObject({ value: 'é  a\r\nb ; {' });
   });
 
-  it('in an old code page keeps different values different, and a note lists the replaced bytes', async () => {
+  it('in an old code page is rejected, so that different values do not become equal', async () => {
     const write = (value: string) =>
       `{:process 0, :type :invoke, :f :write, :value "${value}"}\n{:process 0, :type :ok}\n`;
-    const { events, notes } = await read(Buffer.from(write('é') + write('è'), 'latin1'));
-    const values = events.flatMap((event) => (event.kind === 'invoke' ? [event.value] : []));
-    expect(values).toEqual(['\ufffdE9', '\ufffdE8']);
-    expect(notes.join()).toContain('bytes that are not UTF-8');
+    await expect(read(Buffer.from(write('e') + write('é') + write('è'), 'latin1'))).rejects.toThrow(
+      'line 3 has bytes that are not UTF-8',
+    );
+  });
+
+  it('may be cut off within a character of its last record', async () => {
+    const { events, notes } = await read(
+      Buffer.from(`${edn}{:process 7, :type :invoke, :f :write, :value "é`).subarray(0, -1),
+    );
+    expect(events).toEqual((await read(edn)).events);
+    expect(notes.join()).toContain('cut off');
   });
 
   it('has errors that name the line of the file, also with a title above the records', async () => {
@@ -139,10 +144,5 @@ describe('the text of a history', () => {
     );
     expect(events).toEqual((await read(edn)).events);
     expect(notes.join()).toContain('skipped 1 line without an operation');
-  });
-
-  it('in UTF-32 is rejected with the command that converts it', async () => {
-    const bytes = Buffer.from([0xff, 0xfe, 0, 0, 0x7b, 0, 0, 0]);
-    await expect(read(bytes)).rejects.toThrow(expect.objectContaining({ wayOut: expect.stringContaining('iconv') }));
   });
 });

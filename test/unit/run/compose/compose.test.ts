@@ -618,8 +618,8 @@ services:
     );
   });
 
-  it('an .env in Windows-1252 keeps its characters, with a remark', () => {
-    const { env, leftOut } = only('environment: [A]', { '.env': Buffer.from('A=\xe4\x80', 'latin1') });
-    expect([env, leftOut]).toEqual([{ A: 'ä€' }, [expect.stringContaining('Windows-1252')]]);
+  it('an .env that is not UTF-8 is an error with its line', () => {
+    const files = { '.env': Buffer.from('B=1\nA=\xe4\x80', 'latin1') };
+    expect(() => only('environment: [A]', files)).toThrow('.env, line 2 has bytes that are not UTF-8');
   });
 });

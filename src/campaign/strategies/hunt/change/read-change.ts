@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { createReadStream, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { extname, join } from 'node:path';
-import { text as textOfStream } from 'node:stream/consumers';
 import { AssayError, messageOf } from '../../../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../../../core/kernel/thrown.js';
-import { asUtf8 } from '../../../../core/reading/encoding.js';
+import { lossyTextOf } from '../../../../core/reading/encoding.js';
 import type { Change, ChangedBlock, ChangedFile } from '../../../../results/store/change.js';
 import { changedBlocksOf } from './changed-blocks.js';
 import { changedFilesIn, isSourceFile } from './parse-diff.js';
@@ -42,10 +41,8 @@ export async function readChange(given: string, note: (text: string) => void): P
 
 async function changeInFile(path: string): Promise<Change> {
   try {
-    return {
-      since: path,
-      files: await changedFilesIn(await textOfStream(asUtf8(createReadStream(path), path)), blocksOfNew),
-    };
+    // A diff quotes each file in that file's own encoding.
+    return { since: path, files: await changedFilesIn(lossyTextOf(readFileSync(path)), blocksOfNew) };
   } catch (error) {
     throw new AssayError(
       'bad-file',

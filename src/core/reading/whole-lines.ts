@@ -1,4 +1,4 @@
-const NEWLINE = 0x0a;
+export const NEWLINE = 0x0a;
 /** Bytes of a line that are held in memory. A longer line, such as an array of all operations, spans several pieces. */
 const LONGEST = 8 * 1024 * 1024;
 
@@ -21,6 +21,12 @@ export async function* wholeLines(bytes: AsyncIterable<Uint8Array>): AsyncGenera
     length = piece.length - end;
   }
   if (length > 0) yield begun.length === 1 ? (begun[0] as Uint8Array) : Buffer.concat(begun);
+}
+
+export function newlinesIn(bytes: Uint8Array): number {
+  let lines = 0;
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) lines++;
+  return lines;
 }
 
 /** Offset of the last character, which may be incomplete. */
