@@ -1,9 +1,12 @@
+import type * as Jsonc from 'jsonc-parser';
 import type { z } from 'zod';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
+import { loadPackage } from '../../core/modules/load-package.js';
 import { parseRecord } from './parse-record.js';
 
-const TOKEN = /"(?:\\.|[^"\\\n])*"|-?\d[\d.eE+-]*|true|false|null|\S/g;
+const jsonc = (): typeof Jsonc => loadPackage('jsonc-parser');
 
 interface Words {
   /** What the file is not if it does not fit the schema: "a schedule". */
@@ -28,7 +31,7 @@ export function parseEditedJson<Schema extends z.ZodType>(
   try {
     json = parseRecord(text);
   } catch (error) {
-    const message = `${file} is not JSON, in ${lineAt(offsetOfError(text, messageOf(error)))}: ${messageOf(error)}`;
+    const message = `${file} is not JSON, in ${lineAt(offsetOfError(text))}: ${messageOf(error)}`;
     throw new AssayError('bad-file', message, wayOut, { cause: error });
   }
   const { data, error } = schema.safeParse(json);
@@ -36,9 +39,8 @@ export function parseEditedJson<Schema extends z.ZodType>(
   // An unknown key comes first: if it is misspelt, it explains why another is missing.
   const issue = error.issues.find(({ code }) => code === 'unrecognized_keys') ?? (error.issues[0] as z.core.$ZodIssue);
   const [stranger] = issue.code === 'unrecognized_keys' ? issue.keys : [];
-  const path = [...issue.path, stranger ?? []].flat().map(String);
-  const offsets = offsetsOf(text);
-  const offset = path.reduce((found, _, last) => offsets.get(path.slice(0, last + 1).join('.')) ?? found, 0);
+  const path = [...issue.path, stranger ?? []].flat() as Jsonc.JSONPath;
+  const offset = offsetOfValue(text, path);
   const missing = error.issues.flatMap((other) => (other === issue ? [] : String(other.path.at(-1))));
   const hint = stranger === undefined ? '' : didYouMean(stranger, missing);
   const problem = stranger === undefined ? issue.message : 'there is no such key';
@@ -54,31 +56,18 @@ export function refuseMergeConflict(file: string, text: string): void {
   throw new AssayError('bad-file', message, 'Resolve the conflict by keeping one side.');
 }
 
-/** Where each value of valid JSON begins, by its path: `failures.0.rule`. */
-function offsetsOf(text: string): Map<string, number> {
-  const offsets = new Map<string, number>();
-  const path: (string | number)[] = [];
-  let isKey = false;
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    const last = path.at(-1);
-    if (token === '}' || token === ']') path.pop();
-    else if (token === ',' && typeof last === 'number') path[path.length - 1] = last + 1;
-    else if (isKey) path[path.length - 1] = JSON.parse(token);
-    else if (token !== ':' && token !== ',') offsets.set(path.join('.'), index);
-    if (token === '{' || token === '[') path.push(token === '[' ? 0 : '');
-    isKey = token === '{' || (token === ',' && typeof last === 'string');
-  }
-  return offsets;
+/** Where the value at `path` begins. If it is missing, where the closest value around it does. */
+function offsetOfValue(text: string, path: Jsonc.JSONPath): number {
+  const { findNodeAtLocation, parseTree } = jsonc();
+  const root = parseTree(text);
+  const nodes = path.map((_, last) => root && findNodeAtLocation(root, path.slice(0, last + 1)));
+  return nodes.findLast((node) => node !== undefined)?.offset ?? 0;
 }
 
-/** Node names the position of most errors. For the others, it is the first sign that JSON does not allow there. */
-function offsetOfError(text: string, message: string): number {
-  const position = /at position (\d+)/.exec(message)?.[1];
-  if (position !== undefined) return Number(position);
-  let before = '';
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    if (/^[^\d{}[\],:]$/.test(token) || (/^[,:]$/.test(before) && /^[,\]}]$/.test(token))) return index;
-    before = token;
-  }
-  return text.trimEnd().length;
+/** `JSON.parse` does not name the position of every error. */
+function offsetOfError(text: string): number {
+  const errors: Jsonc.ParseError[] = [];
+  // Very deep nesting overflows the parser's stack.
+  tryOrUndefined(() => jsonc().parseTree(text, errors, { disallowComments: true }));
+  return errors[0]?.offset ?? 0;
 }

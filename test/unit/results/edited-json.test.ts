@@ -13,7 +13,15 @@ it.each([
   ['{}', 'all.1.rule, in line 3: '],
   ['{ "rule": a }', 'f is not JSON, in line 3: '],
   ['{ "rule": "a" "at": [] }', 'f is not JSON, in line 3: '],
+  ['{ "rule": "a", }', 'f is not JSON, in line 3: '],
+  ['{ "rule": "a" } // why', 'f is not JSON, in line 3: '],
+  ['{ "rule": "a }', 'f is not JSON, in line 3: '],
 ])('an error in the entry %j names its line and key', (entry, message) => {
   const text = `{ "all": [\n{ "rule": "a", "at": [] },\n${entry}\n] }`;
   expect(() => parseEditedJson('f', text, schema, { what: 'a list', wayOut: '' })).toThrow(message);
+});
+
+it('very deep nesting is an error that says so', () => {
+  const parse = () => parseEditedJson('f', '['.repeat(100_000), schema, { what: 'a list', wayOut: '' });
+  expect(parse).toThrow('nested more than 100 levels deep');
 });
