@@ -9,7 +9,10 @@ interface Rule {
   readonly expression: RegExp;
 }
 
-/** The rules of a `.dockerignore`, with the meaning that moby/patternmatcher gives them. Paths are relative to the context. */
+/**
+ * The rules of a `.dockerignore`, with the meaning that moby/patternmatcher gives them. Paths are relative to the context.
+ * `@balena/dockerignore` would send files that Docker leaves out, for patterns such as `**.log` and `a(1).env`.
+ */
 export class Dockerignore {
   private readonly rules: Rule[] = [];
 
