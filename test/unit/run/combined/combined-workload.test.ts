@@ -187,9 +187,9 @@ describe('each of several workloads', () => {
     ['valid', 'the others are not served either', { other: 'info' }],
     ['valid', 'all its updates hang at once', { gapUs: 1 }],
     ['valid', 'a later update is served', { last: 'ok' }],
-  ] as [string, string, { hasFault?: true; other?: 'info'; gapUs?: number; last?: 'ok' }][])(
+  ] as [string, string, { hasFault?: true; other?: 'ok' | 'info'; gapUs?: number; last?: 'ok' | 'info' }][])(
     'is %s if %s',
-    async (verdict, _, { hasFault, other = 'ok', gapUs = 100, last = 'info' }) => {
+    async (verdict, _, { hasFault, other = 'ok' as const, gapUs = 100, last = 'info' as const }) => {
       const fault = { kind: 'kill', nodes: ['n1'] } as const;
       const probe = { confirmed: true, detail: '' };
       const events: RunEvent[] = hasFault
