@@ -198,7 +198,7 @@ class CrashChecker implements Checker {
     [first, ...others]: readonly CrashEvent[],
     inconclusive: Anomaly | undefined,
     kindsWith: (reason: MarkReason) => readonly Anomaly[],
-  ): Pick<CheckResult, 'verdict' | 'caveat' | 'summary'> {
+  ): Pick<CheckResult, 'verdict' | 'lacks' | 'caveat' | 'summary'> {
     const firstWith = (reason: MarkReason): Anomaly | undefined => kindsWith(reason)[0];
     const more = others.length > 0 ? ` (and ${count(others.length, 'more crash', 'more crashes')})` : '';
     if (first) return { verdict: 'invalid', summary: `${titleOf(first)}${more}.` };
@@ -222,7 +222,8 @@ class CrashChecker implements Checker {
     if (exit)
       return { verdict: 'valid', caveat: 'warning', summary: `${summary} The auxiliary machine ${exit.title}.` };
     if (this.wasUp) return { verdict: 'valid', summary };
-    return { verdict: 'valid', caveat: 'not-judged', summary: `${summary} However, no node ever answered.` };
+    const lacks = 'no node ever answered';
+    return { verdict: 'valid', caveat: 'not-judged', summary: `${summary} However, ${lacks}.`, lacks };
   }
 
   private anomalyOf(crash: CrashEvent, isMarked = false): Anomaly {

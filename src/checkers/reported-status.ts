@@ -1,4 +1,10 @@
-import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../core/contracts/checker.js';
+import {
+  type Anomaly,
+  type Checker,
+  type CheckResult,
+  type MarkedFinding,
+  notChecked,
+} from '../core/contracts/checker.js';
 import type { MarkReason } from '../core/contracts/marks.js';
 import type { MemberChanges } from '../core/contracts/member-changes.js';
 import { LEADER_WORDS, type NodeWords } from '../core/contracts/node-words.js';
@@ -350,13 +356,14 @@ class StatusChecker implements StatusJudge {
         ...(unproven[0] && { suspect: suspectOf(unproven[0]) }),
       };
     }
-    const { caveat, summary } = this.whatHeld();
+    const { caveat, summary, lacks } = this.whatHeld();
     if (this.logs.oddFall)
       return {
         ...base,
         verdict: 'valid',
         caveat: 'not-judged',
         isPartial: true,
+        lacks: NO_INDEX,
         summary: [summary, ...notes].join(' '),
       };
     if (caveat && this.digests.hasCompared) {
@@ -367,7 +374,7 @@ class StatusChecker implements StatusJudge {
         summary: `By the nodes' own reports, ${this.digests.held} ${[rest, ...this.traitorNotes()].join(' ')}`,
       };
     }
-    return { ...base, verdict: 'valid', ...(caveat && { caveat }), summary: [summary, ...notes].join(' ') };
+    return { ...base, verdict: 'valid', ...(caveat && { caveat, lacks }), summary: [summary, ...notes].join(' ') };
   }
 
   /** The falls that only show that the adapter's `commitIndex` is a counter that restarts with each term. */
@@ -417,7 +424,7 @@ class StatusChecker implements StatusJudge {
   }
 
   /** The summary of a valid result. It names only the rules that the reports actually tested. */
-  private whatHeld(): Pick<CheckResult, 'summary' | 'caveat'> {
+  private whatHeld(): Pick<CheckResult, 'summary' | 'caveat' | 'lacks'> {
     const { term, leader, progress } = this.words;
     const { seen } = this;
     // A word such as "executed" is not a noun, so it becomes "executed index".
@@ -427,7 +434,7 @@ class StatusChecker implements StatusJudge {
       ...(seen.term ? [] : [this.checksTerms ? pluralOf(term) : `current ${pluralOf(term)}`]),
       ...(seen.progress ? [] : [`rising ${index}`]),
     ].join(' and no ');
-    if (steady.length === 0) return { caveat: 'not-judged', summary: `Not checked: the nodes report no ${lacking}.` };
+    if (steady.length === 0) return notChecked(`the nodes report no ${lacking}`);
     const except = seen.fallAtRestart ? ' except as a restart allows' : '';
     const led = seen.term && this.firstLeaders.size > 0 && !seen.sharedTerm;
     const leaders = led ? `, and no ${term} had two ${pluralOf(leader)}` : '';

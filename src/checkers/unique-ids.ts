@@ -1,4 +1,4 @@
-import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import { type Anomaly, type Checker, type CheckResult, notChecked } from '../core/contracts/checker.js';
 import type { InvokeEvent, ProcessId, RunEvent, Value } from '../core/history/events.js';
 import { canonicalJson } from '../core/kernel/canonical-json.js';
 import { count } from '../core/kernel/count.js';
@@ -36,15 +36,13 @@ class UniqueIds implements Checker {
       checker: this.name,
       verdict: repeated > 0 ? 'invalid' : generated === 0 ? 'unknown' : 'valid',
       ...(generated === 0 && { reason: 'thin-evidence' }),
-      ...(generated === 1 && { caveat: 'not-judged' }),
       summary:
         repeated > 0
           ? `Of ${distinct}, ${repeated} had been returned before: ${anomalies[0]?.title}.`
           : generated === 0
             ? 'No id was generated, so there is nothing to check.'
-            : generated === 1
-              ? 'Not checked: only one id was generated.'
-              : `${distinct}, and no two are equal.`,
+            : `${distinct}, and no two are equal.`,
+      ...(generated === 1 && notChecked('only one id was generated')),
       anomalies,
       facts: { generated, repeated },
     };

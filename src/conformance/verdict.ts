@@ -48,9 +48,16 @@ export function verdictOnTrace(findings: Findings): CheckResult {
     return { ...base, verdict: 'invalid', summary, anomalies };
   }
   const why = unknownReasons.find((reason) => reason !== false);
-  if (why !== undefined) return { ...base, verdict: 'unknown', summary: `${why}${remark}`, anomalies: [] };
+  if (why !== undefined) return { ...base, verdict: 'unknown', summary: `${why}${remark}`, lacks: why, anomalies: [] };
   if (tooLittle) {
-    return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${tooLittle}${remark}`, anomalies: [] };
+    return {
+      ...base,
+      verdict: 'valid',
+      caveat: 'not-judged',
+      summary: `${tooLittle}${remark}`,
+      lacks: tooLittle,
+      anomalies: [],
+    };
   }
   return { ...base, verdict: 'valid', summary: `${ifValid}${remark}`, anomalies: [] };
 }

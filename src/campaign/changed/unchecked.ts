@@ -32,14 +32,12 @@ export function whyUnchecked(
   const own = checkOfFailure(checks, failure);
   // A run lists this check only if it has found something.
   if (!own) return sameName(failure.checker, LIVELOCK_CHECK) ? undefined : `the check ${failure.checker} did not run`;
-  const { checker, summary, marked = [] } = own;
+  const { checker, summary, lacks = summary, marked = [] } = own;
   const waived = marked.find(
     (anomaly) => WAIVED.includes(anomaly.reason) && isFindingOf(failure, { checker, anomaly }),
   );
   if (waived) return `the failure occurred, but ${EXCUSE_RULES[waived.reason].because}`;
-  return hasJudgedNothing(own)
-    ? `the check ${checker} did not judge the run (${summary.replace(/^Not checked: |\.$/g, '')})`
-    : undefined;
+  return hasJudgedNothing(own) ? `the check ${checker} did not judge the run (${lacks.replace(/\.$/, '')})` : undefined;
 }
 
 function wasEvaluated(

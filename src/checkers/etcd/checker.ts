@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { type CheckResult, notChecked } from '../../core/contracts/checker.js';
 import { isOperation, type OperationEvent, type RunEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from '../linearizability/details.js';
@@ -131,14 +131,13 @@ class ReportChecker implements LinearizabilityChecker {
     }
     if (decision.verdict === 'unknown') {
       const open = `No answer contradicts another directly, but Assay could not determine which of the ${count(unknownOutcomes, 'request')} with an unknown outcome took effect.`;
-      return { ...base, verdict: 'unknown', summary: said(`${describeLimitReached(decision.reason, scope)} ${open}`) };
+      const lacks = describeLimitReached(decision.reason, scope);
+      return { ...base, verdict: 'unknown', summary: said(`${lacks} ${open}`), lacks };
     }
     if (operations.length === 0) {
       return {
         ...base,
-        verdict: 'valid',
-        caveat: 'not-judged',
-        summary: 'Not checked: the history contains only watches.',
+        ...notChecked('the history contains only watches'),
       };
     }
     if (acknowledged === 0) {
@@ -149,7 +148,8 @@ class ReportChecker implements LinearizabilityChecker {
         summary: 'No operation was acknowledged, so there is nothing to check.',
       };
     }
-    if (missing?.certain === false) return { ...base, verdict: 'unknown', summary: remarks.join(' ') };
+    if (missing?.certain === false)
+      return { ...base, verdict: 'unknown', summary: remarks.join(' '), lacks: missing.text };
     const past = pastReads > 0 ? `, ${count(pastReads, 'read')} of an older revision included` : '';
     const summary = said(
       missing
@@ -163,7 +163,11 @@ class ReportChecker implements LinearizabilityChecker {
       ...base,
       verdict: 'valid',
       summary,
-      ...((missing || skipped.length > 0) && { caveat: 'not-judged', isPartial: true }),
+      ...((missing || skipped.length > 0) && {
+        caveat: 'not-judged',
+        isPartial: true,
+        lacks: missing?.text ?? skipped[0],
+      }),
     };
   }
 

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { type CheckResult, notChecked } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { describeLimitReached } from '../linearizability/limits.js';
 import { worthListing } from '../listed-anomalies.js';
@@ -51,7 +51,7 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
     const summary = `${scope} are in order, but were not compared with the writes, which are not linearizable.`;
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary };
   }
-  if (events === 0) return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${scope}.` };
+  if (events === 0) return { ...base, ...notChecked(scope) };
   const summary = [
     partial
       ? `${scope}: each event arrived once and in order, and the watches agree with each other. Not all writes are known, so a change that no watch received would go unnoticed.`
@@ -65,10 +65,11 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
     `Not checked: delivery times${errors > 0 ? `, and the errors in ${count(errors, 'response')}` : ''}.`,
     ...(unused.length > 0 ? [`Not used: ${enumerated(unused)}.`] : []),
   ].join(' ');
+  const lacks = partial ? 'not all writes are known' : 'not every watch had a readable request';
   return {
     ...base,
     verdict: 'valid',
     summary,
-    ...((partial || withoutRequest > 0) && { caveat: 'not-judged', isPartial: true }),
+    ...((partial || withoutRequest > 0) && { caveat: 'not-judged', isPartial: true, lacks }),
   };
 }

@@ -113,7 +113,7 @@ class GuaranteeChecker implements Checker {
       verdict,
       ...(verdict === 'unknown' && found.every((each) => each.idle) && { reason: 'thin-evidence' }),
       ...markedIn(found),
-      ...(!isJudged && { caveat: 'not-judged' }),
+      ...(!isJudged && { caveat: 'not-judged', lacks: told?.lacks }),
       anomalies: worthListing(
         found.flatMap(({ anomalies }) => anomalies),
         MAX_ANOMALIES,

@@ -1,4 +1,4 @@
-import type { Anomaly, MarkedFinding, Verdict } from '../../core/contracts/checker.js';
+import { type Anomaly, type MarkedFinding, notChecked, type Verdict } from '../../core/contracts/checker.js';
 import type { Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
@@ -64,6 +64,7 @@ export interface KeyResult {
   /** Set if the verdict is `unknown` only because the object had no operations that the guarantee applies to. */
   readonly idle?: true;
   readonly caveat?: 'not-judged';
+  readonly lacks?: string;
   /** Why the operations of a valid result could not have broken the guarantee. It continues "not checked: ". */
   readonly untested?: string | undefined;
   /** Missing values that operations with an unknown outcome may have removed. */
@@ -72,7 +73,7 @@ export interface KeyResult {
 
 /** The result for an object with too few operations to break the guarantee. */
 export function tooFewOperationsResult(reason: string): KeyResult {
-  return { verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${reason}.`, anomalies: [] };
+  return { ...notChecked(reason), anomalies: [] };
 }
 
 /**

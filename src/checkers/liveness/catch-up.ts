@@ -141,8 +141,9 @@ export class CatchUpChecker implements ProgressRule {
     };
     const lag = this.underLoad?.unjudged;
     if (lag === undefined) return valid;
-    const gap = `A lag was not checked: ${lag}. A correct leader may announce a commit only with the next update.`;
-    return { ...valid, caveat: 'not-judged', isPartial: true, summary: `${summary} ${gap}` };
+    const lacks = `A lag was not checked: ${lag}.`;
+    const gap = `${lacks} A correct leader may announce a commit only with the next update.`;
+    return { ...valid, caveat: 'not-judged', isPartial: true, summary: `${summary} ${gap}`, lacks };
   }
 
   private whyNotJudged(): string | undefined {

@@ -144,9 +144,10 @@ export class HealedMajorityChecker implements ProgressRule {
     const times = (number: number) => count(number, 'time');
     const summary = `After faults were healed, a majority of the nodes recovered ${times(converged.majorities)}, and the whole cluster recovered ${times(converged.clusters)}.`;
     if (!this.options.isExcused()) return { ...base, verdict: 'valid', summary };
+    const lacks = 'recovery after a crash, or after a fault with lasting effects, was not checked';
     const rest =
       'Not checked: recovery after a crash, or after a fault whose effect may continue once the fault is healed.';
-    return { ...base, verdict: 'valid', caveat: 'not-judged', isPartial: true, summary: `${summary} ${rest}` };
+    return { ...base, verdict: 'valid', caveat: 'not-judged', isPartial: true, summary: `${summary} ${rest}`, lacks };
   }
 
   private periodAfter({ timeUs }: FaultEvent): Period | undefined {

@@ -1,4 +1,4 @@
-import { allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
+import { allMarked, type CheckResult, notChecked, notJudged } from '../../core/contracts/checker.js';
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import type { HasBehaviour } from '../../core/contracts/revisions.js';
 import type { System } from '../../core/contracts/system.js';
@@ -367,9 +367,8 @@ export class LivenessChecks {
       const summary = `Suspicious: ${lag.title}. Declare \`catchUpMs\` in the adapter to make this a violation.`;
       return [{ ...result, verdict: 'valid', caveat: 'warning', summary, ...allMarked(result, 'no-promise') }];
     }
-    const summary =
-      'Not checked: the run never reached the phase in which Assay waits for nodes to catch up while updates succeed.';
-    return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, ...allMarked(result, 'no-promise') }];
+    const why = 'the run never reached the phase in which Assay waits for nodes to catch up while updates succeed';
+    return [{ ...result, ...notChecked(why), ...allMarked(result, 'no-promise') }];
   }
 
   /**

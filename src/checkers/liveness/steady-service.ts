@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, notChecked } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
@@ -319,31 +319,35 @@ class SteadyServiceChecker implements ProgressRule {
       return { ...base, verdict: 'valid', caveat: 'warning', summary };
     }
     const unjudged = this.whyNotJudged();
-    if (unjudged !== undefined)
-      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${unjudged}${stalls}` };
+    if (unjudged !== undefined) return { ...base, ...unjudged, summary: `${unjudged.summary}${stalls}` };
     const summary = `For ${formatDuration(judgedUs)} a healthy majority was undisturbed. ${this.whatHeld()}${stalls}`;
     return { ...base, verdict: 'valid', summary };
   }
 
-  private whyNotJudged(): string | undefined {
+  private whyNotJudged(): ReturnType<typeof notChecked> | undefined {
     const { machine, judged } = this;
     if (this.isTooHasty)
-      return 'Not checked: clients give up on an operation before they have had time to try every node. Raise --operation-timeout.';
+      return notChecked(
+        'clients give up on an operation before they have had time to try every node; raise --operation-timeout',
+      );
     if (machine && !machine.seesStalls)
-      return 'Not checked: the election timeout or --operation-timeout is so short that a brief stall of this machine could look like an outage of the cluster. Raise these timeouts.';
+      return notChecked(
+        'the election timeout or --operation-timeout is so short that a brief stall of this machine could look like an outage of the cluster; raise these timeouts',
+      );
     const lengthOf = ({ fromUs, untilUs }: (typeof judged)[number]) => untilUs - fromUs;
     const [longest] = judged.toSorted((left, right) => lengthOf(right) - lengthOf(left));
     const longestUs = longest ? lengthOf(longest) : 0;
     if (!longest || longestUs <= 0)
-      return `Not checked: a healthy majority was never undisturbed${machine ? ' on a responsive machine' : ''}.`;
+      return notChecked(`a healthy majority was never undisturbed${machine ? ' on a responsive machine' : ''}`);
     if (judged.every((each) => lengthOf(each) <= this.settlesUs + each.period.outageUs)) {
       const judgesLeaders =
         !machine && this.seesLeaders() && longestUs > Math.max(this.settlesUs, this.needlessAfterUs());
       const kept = judgesLeaders ? ` No working ${this.words.leader} was replaced in those periods.` : '';
-      return `Outages were not checked: that requires ${formatDuration(this.settlesUs + longest.period.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such period was ${formatDuration(longestUs)}.${kept}`;
+      const summary = `Outages were not checked: that requires ${formatDuration(this.settlesUs + longest.period.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such period was ${formatDuration(longestUs)}.${kept}`;
+      return { ...notChecked('no fault lasted long enough'), summary };
     }
     const wasServed = judged.some(({ period }) => period.servedUs > period.fromUs);
-    return wasServed ? undefined : 'Not checked: no operation succeeded while a healthy majority was undisturbed.';
+    return wasServed ? undefined : notChecked('no operation succeeded while a healthy majority was undisturbed');
   }
 
   private whatHeld(): string {

@@ -84,8 +84,9 @@ export class RequestEchoCheck {
         ([, { givesValues, unknownValues, differing }]) => givesValues && unknownValues + differing > 0,
       ) ?? [];
     if (result.verdict !== 'invalid' || f === undefined) return result;
-    const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. The following is a violation, unless one of those operations explains it: ${result.summary}`;
-    return { ...result, verdict: 'unknown', summary, ...allMarked(result, 'incomplete-record') };
+    const lacks = `the history does not say what each "${f}" without a value wrote`;
+    const summary = `Undecided: ${lacks}. Record the value in the request. The following is a violation, unless one of those operations explains it: ${result.summary}`;
+    return { ...result, verdict: 'unknown', summary, lacks, ...allMarked(result, 'incomplete-record') };
   }
 
   /**

@@ -115,8 +115,9 @@ export function conversionNote({ read, used }: ConvertedTrace, steps: number, to
 /** If the conversion stopped early, the rest is unchecked, so a valid verdict becomes unknown. */
 export function withUncheckedRest({ end }: ConvertedTrace, check: CheckResult): CheckResult {
   if (end === undefined || check.verdict !== 'valid') return check;
-  const summary = `The check ends at ${end}. Up to there: ${check.summary}`;
-  return { ...check, verdict: 'unknown', reason: 'undecided', summary };
+  const lacks = `The check ends at ${end}.`;
+  const summary = `${lacks} Up to there: ${check.summary}`;
+  return { ...check, verdict: 'unknown', reason: 'undecided', summary, lacks };
 }
 
 /**

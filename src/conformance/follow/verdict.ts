@@ -102,6 +102,7 @@ export function incompleteTraceResult(check: CheckResult, lack: string): CheckRe
     verdict: 'unknown',
     reason: 'undecided',
     summary: `${lack} ${rest}`,
+    lacks: lack,
     ...allMarked(check, 'incomplete-record'),
   };
 }

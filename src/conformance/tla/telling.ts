@@ -37,11 +37,13 @@ export function withRandomnessCaveat(
   const rest = first
     ? `With the value that TLC chose at random, ${first.title}. ${first.story[0] ?? ''}`.trim()
     : result.summary;
+  const lacks = describeRandomCall(random, sources);
   return {
     ...result,
     verdict: 'unknown',
     reason: 'undecided',
-    summary: `${describeRandomCall(random, sources)} ${rest}`,
+    summary: `${lacks} ${rest}`,
+    lacks,
     anomalies: [],
   };
 }

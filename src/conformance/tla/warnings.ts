@@ -36,7 +36,7 @@ export function warningInWords({ text }: Message, model: GeneratedModel): string
 export function withUnknownReasons(result: CheckResult, reasons: readonly string[]): CheckResult {
   if (reasons.length === 0) return result;
   const summary = [...reasons, `Apart from that: ${result.summary}`].join(' ');
-  return { ...result, verdict: 'unknown', reason: 'undecided', summary };
+  return { ...result, verdict: 'unknown', reason: 'undecided', summary, lacks: reasons[0] };
 }
 
 function unknownReasonOf(warning: Message, text: string): string | undefined {

@@ -65,6 +65,11 @@ export interface CheckResult {
   readonly isSafety?: boolean;
   /** With the caveat `not-judged`: whether the check did judge a part of the run. Default: false. */
   readonly isPartial?: boolean;
+  /**
+   * With the caveat `not-judged` or the verdict `unknown`: what the check lacked, as a clause or a sentence. The table of
+   * properties shows it: "no client read twice". Default: the whole summary.
+   */
+  readonly lacks?: string | undefined;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */
   readonly summary: string;
   /** Violations, worst first. Empty unless the verdict is `invalid`. */
@@ -178,7 +183,12 @@ export function markedIn(parts: readonly Pick<CheckResult, 'marked'>[]): Pick<Ch
 
 /** @param why continues "Not checked: " */
 export function notJudged(checker: string, why: string, facts: CheckResult['facts'] = {}): CheckResult {
-  return { checker, verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${why}.`, anomalies: [], facts };
+  return { checker, ...notChecked(why), anomalies: [], facts };
+}
+
+/** The fields of a result that say that nothing was checked. @param why continues "Not checked: " */
+export function notChecked(why: string): { verdict: 'valid'; caveat: 'not-judged'; summary: string; lacks: string } {
+  return { verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${why}.`, lacks: why };
 }
 
 /** A finding that is excused, inconclusive, or the consequence of another. */

@@ -77,16 +77,10 @@ function outcomeOf(check: Check, claim: Claim): Pick<Judgement, 'outcome' | 'lac
   return claim.lacks === undefined ? { outcome: 'held' } : { outcome: 'partly', lacks: claim.lacks };
 }
 
-/** The first sentence of the check's summary as a clause, with the way out unless it names an option or a field itself. */
-function reasonOf({ summary }: Check, { wayOut }: Claim): string {
-  const told = summary
-    .replace(/^(?:Not|Outages were not) (?:checked|judged): /, '')
-    .replace(/^that requires.*/s, 'no fault lasted long enough');
-  const sentences = told.split(/(?<=\.) (?=[A-Z])/).map((each) => each.replace(/\.$/, ''));
-  const [first = '', ...others] = sentences;
-  const remedy = namesRemedy(first) ? undefined : (others.find(namesRemedy) ?? wayOut);
-  const inLowerCase = (text: string) => text.replace(/^(?!Assay)[A-Z](?=[a-z ])/, (letter) => letter.toLowerCase());
-  return [first, ...(remedy ? [remedy] : [])].map(inLowerCase).join('; ');
+/** What the check lacked, as a clause, with the way out unless it names an option or a field itself. */
+function reasonOf({ summary, lacks = summary }: Check, { wayOut }: Claim): string {
+  const reason = lacks.replace(/\.$/, '').replace(/^(?!Assay)[A-Z](?=[a-z ])/, (letter) => letter.toLowerCase());
+  return wayOut === undefined || namesRemedy(reason) ? reason : `${reason}; ${wayOut}`;
 }
 
 /** Whether a reason names an option or a field that the user can change. */

@@ -9,6 +9,7 @@ import { fileOperationsSchema } from './file-operations.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownFailuresStateSchema } from './known-failures.js';
 import { failureOccurrenceSchema } from './occurrences.js';
+import { withCaveat } from './older-checks.js';
 import { propertyCountSchema } from './properties.js';
 import {
   checkResultSchema,
@@ -179,17 +180,19 @@ export const campaignRunSchema = z.object({
   doubt: unknownReasonSchema.optional(),
   reproduced: runRecordSchema.shape.reproduced,
   checks: z.array(
-    z.object({
-      checker: z.string(),
-      workload: checkResultSchema.shape.workload,
-      verdict: verdictSchema,
-      caveat: checkResultSchema.shape.caveat,
-      /** Only with the caveat `warning`: whether the check also had nothing to judge. */
-      judgedNothing: z.boolean().optional(),
-      summary: z.string(),
-      /** The story of the worst anomaly. Absent without anomalies. */
-      story: z.array(z.string()).optional(),
-    }),
+    z
+      .object({
+        checker: z.string(),
+        workload: checkResultSchema.shape.workload,
+        verdict: verdictSchema,
+        caveat: checkResultSchema.shape.caveat,
+        /** Only with the caveat `warning`: whether the check also had nothing to judge. */
+        judgedNothing: z.boolean().optional(),
+        summary: z.string(),
+        /** The story of the worst anomaly. Absent without anomalies. */
+        story: z.array(z.string()).optional(),
+      })
+      .overwrite(withCaveat),
   ),
   replay: z.string(),
   durationUs: z.number(),

@@ -7,6 +7,7 @@ import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { caseResultSchema } from './cases.js';
 import { fileOperationsSchema } from './file-operations.js';
+import { withCaveat, withLacks } from './older-checks.js';
 import { judgedPropertySchema } from './properties.js';
 import { scheduleSchema } from './schedule.js';
 import { configurationSchema } from './setup.js';
@@ -100,6 +101,8 @@ export const checkResultSchema = z.object({
   reason: z.enum(DOUBT_REASONS).optional(),
   isSafety: z.boolean().optional(),
   isPartial: z.boolean().optional(),
+  /** What a check lacked that is unknown, or has not judged everything. Absent: its summary says so. */
+  lacks: z.string().optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
   /** Findings that do not count as violations. Absent if there is none, and in runs of older releases. */
@@ -388,7 +391,7 @@ export const runRecordSchema = z.object({
   story: z.array(z.string()).optional(),
   /** Whether the violation occurred again with the same seed. Only for a run that a campaign tried twice. */
   reproduced: z.boolean().optional(),
-  checks: z.array(checkResultSchema),
+  checks: z.array(checkResultSchema.overwrite(withCaveat).overwrite(withLacks)),
   /** The programs' own assertions. Absent if they have reported none. */
   assertions: assertionTalliesSchema.optional(),
   /** Only for guests. */

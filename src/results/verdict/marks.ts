@@ -12,15 +12,8 @@ interface Check {
   readonly summary: string;
 }
 
-/** Results from older versions have no caveats, so these patterns infer them from the summaries. */
-const TOLD_BY_SUMMARY: readonly (readonly [RegExp, Caveat])[] = [
-  [/^(Not judged:|Outages were not judged|Faults changed so often|The servers' logs tell too little)/, 'not-judged'],
-  [/ reported to be .* that order them\.$/, 'warning'],
-];
-
-export function checkLabelOf({ verdict, caveat, summary }: Omit<Check, 'checker'>): CheckLabel {
-  if (verdict !== 'valid') return verdict;
-  return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
+export function checkLabelOf({ verdict, caveat }: Pick<Check, 'verdict' | 'caveat'>): CheckLabel {
+  return verdict === 'valid' ? (caveat ?? verdict) : verdict;
 }
 
 /** Whether a valid check had nothing to judge. A check has only one caveat, so one that warns has the fact `NOT_TESTED` instead. */

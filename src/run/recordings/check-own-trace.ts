@@ -76,7 +76,14 @@ function roundedIn(text: string, place: string): string | undefined {
 function withRounded(check: CheckResult, rounded: string): CheckResult {
   const [first] = check.anomalies;
   const summary = `${rounded} With that rounding: ${first ? `${first.title}.` : check.summary}`;
-  return { ...check, verdict: 'unknown', reason: 'undecided', summary, ...allMarked(check, 'incomplete-record') };
+  return {
+    ...check,
+    verdict: 'unknown',
+    reason: 'undecided',
+    summary,
+    lacks: rounded,
+    ...allMarked(check, 'incomplete-record'),
+  };
 }
 
 /** Reads the files once. Returns the nodes that their headers list. */

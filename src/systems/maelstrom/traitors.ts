@@ -102,7 +102,7 @@ export class TraitorAvoidance {
     const stop = `Checked only until ${showTime(timeUs)}, when ${node} became a traitor: the rules assume honest nodes.`;
     if (result.verdict === 'invalid') return result;
     return {
-      ...(result.verdict === 'valid' && { caveat: 'not-judged', isPartial: true }),
+      ...(result.verdict === 'valid' && { caveat: 'not-judged', isPartial: true, lacks: stop }),
       ...result,
       summary: `${stop} ${result.summary}`,
     };

@@ -98,7 +98,7 @@ export function autoSelectingChecker(protocol: SurveyedProtocol, survey: TraceIn
     const warning = `Possible violation of ${refused.kind}: ${refused.title}. The trace does not prove it, because ${lack}. If the nodes record everything, set \`complete: true\` in \`specification\`.`;
     return partial.verdict === 'valid'
       ? { ...partial, summary: `${warning} ${partial.summary}`, caveat: 'warning' }
-      : { ...partial, summary: warning };
+      : { ...partial, summary: warning, lacks: lack };
   }
   return {
     name,

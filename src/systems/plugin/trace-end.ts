@@ -128,7 +128,7 @@ class TraceEnd {
     if (result.verdict === 'valid') {
       const { caveat: _, ...plain } = result;
       const reason = lack.sinceUs === undefined && this.timeline.spans.length > 0 ? 'thin-evidence' : 'undecided';
-      return { ...plain, verdict: 'unknown', reason, summary: sentence, facts };
+      return { ...plain, verdict: 'unknown', reason, summary: sentence, lacks: sentence, facts };
     }
     const { sinceUs = Number.POSITIVE_INFINITY } = lack;
     const isLater = result.anomalies.every(({ fromUs = 0 }) => fromUs >= sinceUs);

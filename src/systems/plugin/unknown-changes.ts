@@ -47,6 +47,7 @@ function judge(result: CheckResult, knows: MembershipSupport, { firstUs, wipes }
       verdict: 'unknown',
       reason: 'undecided',
       summary: `${explanation} That may be why ${first.title}. ${WAY_OUT}`,
+      lacks: `${explanation} ${WAY_OUT}`,
       anomalies: [],
       facts: {
         ...result.facts,

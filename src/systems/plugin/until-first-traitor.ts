@@ -38,6 +38,7 @@ export function untilFirstTraitor(checker: Checker): Checker {
         verdict: 'valid',
         caveat: 'not-judged',
         isPartial: true,
+        lacks: `checked only until a node became a traitor at ${showTime(sinceUs)}`,
         summary: `Not checked: the steps after a node became a traitor at ${showTime(sinceUs)}. Until then: ${result.summary}`,
         facts: {
           ...result.facts,

@@ -103,11 +103,17 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
         ? 'undecided'
         : 'thin-evidence';
     return isAsked && !evidence.unread?.isByAssay
-      ? { ...base, verdict: 'unknown', reason, summary }
-      : { ...base, verdict: 'valid', caveat: 'not-judged', summary };
+      ? { ...base, verdict: 'unknown', reason, summary, lacks: unread }
+      : { ...base, verdict: 'valid', caveat: 'not-judged', summary, lacks: unread };
   }
   if (isAsked && sum('unreadable') > 0)
-    return { ...base, verdict: 'unknown', reason: 'undecided', summary: say('Not all was checked.', ...warnings) };
+    return {
+      ...base,
+      verdict: 'unknown',
+      reason: 'undecided',
+      summary: say('Not all was checked.', ...warnings),
+      lacks: 'not all messages could be read',
+    };
   const inGroups = groups.length > 1 ? ` in ${groups.length} Raft groups` : '';
   const summary = say(...warnings, `${count(sum('judged'), 'message')}${inGroups} break no safety property of Raft.`);
   const warns = warnings.length + sum('unreadable') + sum('late') > 0;

@@ -149,11 +149,12 @@ function atRest(phase: LastPhaseChecker, tookUs: Micros): CheckResult {
   }
   if (!settled) return restNotJudged(run.excuse ?? 'Assay did not wait for the nodes to agree', tookUs);
   const spared = run.promisesLoneRequests && run.health.copied.size > 0 ? NO_LONE_REQUESTS : '';
+  const lacks = spared.trim() || `some nodes still waited for a later ${run.words.term}`;
   const lone = loneRequests.passed.size > 0 ? ` ${loneRequests.held}` : spared;
   return {
     ...base,
     verdict: 'valid',
-    ...((spared !== '' || settled.hasWaitingNodes) && { caveat: 'not-judged', isPartial: true }),
+    ...((spared !== '' || settled.hasWaitingNodes) && { caveat: 'not-judged', isPartial: true, lacks }),
     summary: `Without load, ${settled.held}.${lone}`,
   };
 }

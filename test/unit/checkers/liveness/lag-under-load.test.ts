@@ -3,6 +3,7 @@ import { CatchUpChecker } from '../../../../src/checkers/liveness/catch-up.js';
 import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import { LagUnderLoad } from '../../../../src/checkers/liveness/lag-under-load.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
+import { rowsOf } from '../../results/properties/rows.js';
 import { phase } from '../events.js';
 import { fault, status } from '../replicas/reports.js';
 
@@ -78,6 +79,7 @@ it('a long lag in an idle cluster is reported as not checked, unless a fault exp
     isPartial: true,
     summary: expect.stringContaining('n3 stayed at commit index 1 for more than 30'),
   });
+  expect(rowsOf({ checks: [idle(56)] })['Catch-up']).toMatch(/^partly: 1 run; a lag was not checked: n3 stayed /);
   expect(idle(20).caveat).toBeUndefined();
   const [inject, heal] = paused(2, 57);
   expect(idle(56, { ...inject, timeUs: 55e6 }, heal).caveat).toBeUndefined();

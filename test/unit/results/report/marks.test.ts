@@ -14,9 +14,11 @@ import { checksSection } from '../../../../src/results/report/page/checks-sectio
 import type { RunView } from '../../../../src/results/report/run-view/run-view.js';
 import { renderVerdict } from '../../../../src/results/report/terminal.js';
 import { campaignRecordSchema } from '../../../../src/results/store/campaign-record.js';
+import { runRecordSchema } from '../../../../src/results/store/run-record.js';
 import { verdictSentences } from '../../../../src/results/verdict/findings.js';
 import { checkLabelOf } from '../../../../src/results/verdict/marks.js';
 import { STATUS_ONLY_NOTE } from '../../../../src/results/verdict/status-alone.js';
+import { rowsOf } from '../properties/rows.js';
 import { sampleCampaign } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
@@ -101,12 +103,22 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
     }
   });
 
+  const storedCheck = (summary: string) => {
+    const stored = { checker: 'mine', verdict: 'valid', summary, anomalies: [], facts: {} };
+    return runRecordSchema.shape.checks.element.parse(stored);
+  };
+
   it('in results that were stored without caveats', () => {
     const marks = [
       'Outages were not judged: that takes 20.00 s in which no fault changes.',
       'n1, n2 and n3 all reported to be master for 9.00 s, without terms that order them.',
-    ].map((summary) => checkLabelOf({ verdict: 'valid', summary }));
+    ].map((summary) => checkLabelOf(storedCheck(summary)));
     expect(marks).toEqual(['not-judged', 'warning']);
+  });
+
+  it('with their reasons, in results that were stored with those only in the summaries', () => {
+    const checks = [storedCheck('Not judged: no client read twice.')];
+    expect(rowsOf({ checks })).toEqual({ mine: 'unchecked: not checked: no client read twice' });
   });
 });
 

@@ -22,7 +22,8 @@ function mine(reads: number, more: Partial<CheckResult> = {}): CheckResult {
 
 const WENT_BACK = { kind: 'went-back', title: 'a read went back', story: ['It went back.'], operations: [] };
 const broken = () => mine(1, { verdict: 'invalid', summary: 'A read went back.', anomalies: [WENT_BACK] });
-const skipped = () => mine(0, { caveat: 'not-judged', summary: 'Not checked: no client read twice.' });
+const skipped = () =>
+  mine(0, { caveat: 'not-judged', summary: 'Only 3 clients read at all.', lacks: 'no client read twice' });
 
 const rowOf = (record: CampaignRecord, name = ORDER.name) =>
   propertiesOfCampaign(record).find((row) => row.name === name);
