@@ -72,7 +72,8 @@ function campaign(hasPreVotes = mistake !== 'unmarked-pre-votes') {
   const request = { type: 'RequestVote', lastLogIndex: last(), lastLogTerm: log.at(-1).term };
   if (!hasPreVotes) {
     [role, votes] = ['follower', new Set([me])];
-    return peers.forEach((peer) => send(peer, { ...request, trial: true }));
+    for (const peer of peers) send(peer, { ...request, trial: true });
+    return;
   }
   [role, term, vote] = ['candidate', term + 1, makes('no-own-vote') ? null : me];
   votes = new Set(makes('keeps-votes') ? [me, ...votes] : [me]);
