@@ -27,29 +27,28 @@ export async function performRun(
   return record;
 }
 
-/** Like {@link performRun}, but a run that only lacks evidence is followed by a longer one. The last gives the verdict. */
-export async function performUntilConclusive(
+/** Like {@link performRun}, but leaves the JSON document to the caller. */
+export async function runAndPrint(options: RunOptions, environment: Stored, session: Session): Promise<RunRecord> {
+  const record = await runWithProgress(options, environment, session);
+  printVerdict(record, environment, session);
+  return record;
+}
+
+/** Like {@link runAndPrint}, but a run that only lacks evidence is followed by a longer one. The last gives the verdict. */
+export async function runUntilConclusive(
   options: RunOptions,
-  catalogue: Catalogue,
-  store: ResultsStore,
+  environment: Stored,
   session: Session,
   shorter?: RunRecord,
-): Promise<void> {
-  const record = await runWithProgress(options, { catalogue, store }, session);
+): Promise<RunRecord> {
+  const record = await runWithProgress(options, environment, session);
   const longer = longerRun(options, record, shorter);
   if (longer) {
     const time = formatDuration(usFromMs(longer.timeLimitMs));
     session.note(`Run ${record.id} found no violation, but tested too little. ${unknownReasonOf(record)?.summary}`);
     session.note(`Running again with a time limit of ${time}.`);
-    return performUntilConclusive(longer, catalogue, store, session, record);
+    return runUntilConclusive(longer, environment, session, record);
   }
-  printVerdict(record, { catalogue, store }, session);
-  session.printJson(record);
-}
-
-/** Like {@link performRun}, but leaves the JSON document to the caller. */
-export async function runAndPrint(options: RunOptions, environment: Stored, session: Session): Promise<RunRecord> {
-  const record = await runWithProgress(options, environment, session);
   printVerdict(record, environment, session);
   return record;
 }

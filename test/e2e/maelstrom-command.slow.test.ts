@@ -27,26 +27,33 @@ function test(folder: string, workload: string, flags: string) {
 const runsIn = (folder: string) => readdirSync(join(folder, 'results')).filter((name) => name.includes('-maelstrom-'));
 
 describe('assay maelstrom test', () => {
-  it("passes a run without requests with a warning, prints the logs, and ignores the user's system of its name", async () => {
+  it("does not pass a run without requests, prints the logs, and ignores the user's system of its name", async () => {
     const folder = folderWith({ 'systems/maelstrom.mjs': "throw new Error('loaded');" });
     const flags = '--node-count 2 --rate 0 --nemesis partition --log-net-send --log-net-recv --log-stderr --seed 1';
     const bin = join(PACKAGE_ROOT, 'src/cli/templates/nodes/python/main.py');
     const { exitCode, stdout, stderr } = await test(folder, 'lin-kv', `${flags} --verbose --bin ${bin} -- --json`);
     expect(stdout).toMatch(/ crashes +No node crashed by itself/);
     expect(stdout).not.toMatch(/^Replay: .*--verbose/m);
-    expect(stdout).toMatch(/^VALID {2}No violation was found, but the run tested little/);
+    expect(stdout).toMatch(/^UNKNOWN {2}No violation was found, but there is too little evidence/);
     expect(stdout).toMatch(/operations 0 .* faults\s+confirmed\s+1\s+of\s+1/s);
     expect(stdout).toMatch(/^Replay: npx --no assay maelstrom test --workload lin-kv .* --seed 1 -- --json$/m);
     for (const line of [/ send .*"init_ok"/, / recv .*"node_ids":\["n0","n1"\]/, /^n1 stderr: n1 is one of/m]) {
       expect(stderr).toMatch(line);
     }
-    expect(exitCode).toBe(0);
+    expect([exitCode, runsIn(folder).length]).toEqual([2, 1]);
   });
 
   it('repeats a valid test with the next seed, and prints the last run as JSON', async () => {
     const folder = temporaryFolder();
-    const { exitCode, stdout } = await test(folder, 'echo', '--node-count 1 --test-count 2 --seed 7 --json');
+    const { exitCode, stdout } = await test(folder, 'echo', '--node-count 1 --rate 200 --test-count 2 --seed 7 --json');
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid', options: { seed: 8 } });
+    expect([exitCode, runsIn(folder).length]).toEqual([0, 2]);
+  });
+
+  it('runs again for longer if too few requests were sent', async () => {
+    const folder = temporaryFolder();
+    const { exitCode, stdout } = await test(folder, 'echo', '--node-count 1 --json');
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid', options: { timeLimitMs: 20_000 } });
     expect([exitCode, runsIn(folder).length]).toEqual([0, 2]);
   });
 

@@ -8,9 +8,8 @@ import { EXIT } from '../exit-codes.js';
 import { liveLog } from '../maelstrom/live-log.js';
 import { statisticsLines } from '../maelstrom/statistics-lines.js';
 import { TestCommand, type TestFlags } from '../maelstrom/test-flags.js';
-import { excuseThinEvidence } from '../maelstrom/thin-evidence.js';
 import { translate } from '../maelstrom/translate.js';
-import { runAndPrint } from '../perform-run.js';
+import { runAndPrint, runUntilConclusive } from '../perform-run.js';
 import type { Session } from '../session.js';
 import { portFlag, serveCommand } from './serve.js';
 
@@ -52,22 +51,21 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
   const catalogue = await loadCatalogue(undefined);
   const first = translate(command, catalogue, session);
   const store = new ResultsStore(flags.results);
+  // Without requests, a longer run would gain no evidence.
+  const perform = flags.rate === 0 ? runAndPrint : runUntilConclusive;
   for (let made = 1; ; made++) {
     if (flags.testCount > 1) session.note(`Test ${made} of ${flags.testCount}`);
     const seed = (first.seed + made - 1) % 2 ** 32;
     const replay = replayOf(command, seed);
-    const amend = (finished: RunRecord) => ({ ...excuseThinEvidence(finished), replay });
+    const amend = (finished: RunRecord) => ({ ...finished, replay });
     const listeners = liveLog(flags, (line) => session.noteBesideProgress(line));
-    const record = await runAndPrint({ ...first, seed }, { catalogue, store, amend, ...listeners }, session);
+    const record = await perform({ ...first, seed }, { catalogue, store, amend, ...listeners }, session);
     for (const line of statisticsLines(record)) session.print(line);
     if (made === flags.testCount || session.exitCode !== EXIT.valid) return session.printJson(record);
   }
 }
 
-/**
- * The replay command, as `assay maelstrom test`. `assay run` would demand more evidence, and could resolve to a user's
- * system of the same name.
- */
+/** The replay command, as `assay maelstrom test`. `assay run` could resolve to a user's system of the same name. */
 function replayOf({ given, args }: TestCommand, seed: number): string {
   const ofOneRun = [...given].filter(
     ([flag]) => !['--seed', '--test-count', '--results', '--json', '--verbose'].includes(flag),

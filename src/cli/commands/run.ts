@@ -31,7 +31,7 @@ import { newSystemOptions } from '../flags/system-flags.js';
 import { badValueError, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { verboseFlag } from '../flags/verbose-flag.js';
 import { loadPlugins } from '../load-plugins.js';
-import { performRun, performUntilConclusive } from '../perform-run.js';
+import { performRun, runAndPrint, runUntilConclusive } from '../perform-run.js';
 import type { Session } from '../session.js';
 
 interface RunFlags extends LoadFlags {
@@ -149,8 +149,8 @@ export function addRunCommand(program: Command, session: Session): void {
       const catalogue = await loadPlugins(session);
       const given = runOptions(systemName, flags, command, catalogue);
       const store = new ResultsStore(flags.results);
-      const perform = flags.once ? performRun : performUntilConclusive;
-      if (flags.scenario === undefined) await perform(given, catalogue, store, session);
+      const perform = flags.once ? runAndPrint : runUntilConclusive;
+      if (flags.scenario === undefined) session.printJson(await perform(given, { catalogue, store }, session));
       else await performScenario(flags.scenario, given, command, { catalogue, store }, session);
     });
 }

@@ -84,7 +84,7 @@ export function verdictSentences(record: Judged, findings: readonly Finding[] = 
 export const NOT_REPRODUCED_NOTE =
   'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and randomness only from their context.';
 
-/** Marks a check that had too little evidence, in a run that may pass without it. */
+/** In stored runs of `maelstrom test` up to 1.0: marks a check that passed with too little evidence. */
 export const THIN_EVIDENCE_NOTE = 'thinEvidence';
 
 function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Finding[]): string[] {
