@@ -18,6 +18,10 @@ const CONFIGURATION = /\.(ya?ml|properties|ini|conf|cfg)$/;
 const NAMED_KEY =
   /(?<!pub(lic)?)[/._-]((priv(ate)?|secret|signing|node|server|client|tls|ssl)?keys?|priv(ate)?|jwt)[_-]?\d*(\.(pem|der|bin|hex|b64|dat|txt|json|ya?ml|toml))?$/i;
 
+/** A folder of keys may name each after its node, as in `keys/n1`. */
+const IN_KEY_FOLDER =
+  /\/(keys|private|\.ssh)\/(?![^/]*pub|known_hosts|authorized_keys|config$)[^/.]+(\.(pem|der|bin|hex|b64|dat|txt|json|sk))?$/i;
+
 const BY_NAME: readonly (readonly [RegExp, SecretKind])[] = [
   [/\/(\.env([._-][^/]*|rc)?|[^/]+\.env|env\.(local|dev|test|staging|prod(uction)?))$/, 'a file of variables'],
   [
@@ -70,7 +74,7 @@ function kindOfFile(path: string, content: string, isInstalled: boolean): Secret
   const isPublic = CODE.test(path) || EXAMPLE.test(path) || CERTIFICATES.test(content) || content.startsWith('\x7fELF');
   const named = isPublic ? undefined : BY_NAME.find(([pattern]) => pattern.test(path))?.[1];
   if (named && !(isInstalled && named === 'a file of credentials')) return named;
-  if (!isPublic && !isInstalled && NAMED_KEY.test(path)) return 'a private key';
+  if (!isPublic && !isInstalled && (NAMED_KEY.test(path) || IN_KEY_FOLDER.test(path))) return 'a private key';
   if (content.includes('\0') || content.length > MOST_TEXT || CERTIFICATES.test(content)) return undefined;
   // Stock configuration files show passwords in their comments.
   const text = isInstalled || path.startsWith('/etc/') ? content.replace(/^\s*[#;].*$/gm, '') : content;

@@ -10,12 +10,19 @@ const KIND_OF_KEY =
 const SUFFIX = /^(\d+|base|b|hash|hex|value|data|prod(uction)?|staging|dev|test|old|new)$/;
 
 /** A name with one of these says something about a secret, or is of a public value. */
-const NOT_SECRET = /^(public|pub|gpg|pgp|fencing|fence|initial|sha|checksum|fingerprint)$/;
-const LAST_NOT_SECRET = /^(file|path|dir|folder|name|id|url|uri|type|method|provider|class|algorithm)$/;
+const NOT_SECRET = /^(public|pub|gpg|pgp|fencing|fence|sha|checksum|fingerprint)$/;
+const LAST_NOT_SECRET =
+  /^(file|path|dir|folder|name|id|url|uri|type|method|provider|class|algorithm|encryption|policy|mode|scheme)$/;
+
+/** etcd names a cluster with such a token, and Cassandra a place on its ring. */
+const PUBLIC_TOKEN = /initial (cluster )?token$/;
+
+/** Such as `range_key` and `startKey`: a key of the store. */
+const OF_STORE = /^(range|start|end|first|last|next|min|max|primary|partition|sort|row|cache|idempotency)$/;
 
 /** Switches, names of methods, and what stands in for a value. */
 const NO_VALUE =
-  /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt\b.*|string|[01]|\W+|x+|<.*>|\[.*\]|%\w|\$[({]?[A-Z_a-z]\w*[)}]?|\$\{.*\}|\{\{.*|secret\(\w+\)?)$/is;
+  /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt(,.*)?|string|[01]|\W+|x+|<.*>|\[.*\]|%\w|\$[({]?[A-Z_a-z]\w*[)}]?|\$\{.*\}|\{\{.*|secret\(\w+\)?)$/is;
 const PATH =
   /^((\.{0,2}|~)\/[\w.@-]{1,24}(\/[\w.@-]+)*\/?|[\w./${}-]+\.(pem|key|crt|txt|json|ya?ml|conf|jks|p12|env))$/;
 
@@ -35,8 +42,12 @@ export function isSecretSetting(name: string, value: string): boolean {
   const [last = '', before] = words.toReversed();
   // Vault calls a password a `secret_id`.
   if (LAST_NOT_SECRET.test(last)) return last === 'id' && before === 'secret' && looksRandom(value);
-  if (PASSWORD.test(last)) return !(last === 'pass' && !before && /^\d+$/.test(value));
-  if (words.some((word) => NOT_SECRET.test(word))) return false;
+  // As in `pass=2` and `secrets=3`.
+  const isCount = !before && /^(pass|secrets|passwords|credentials)$/.test(last) && /^\d+$/.test(value);
+  if (PASSWORD.test(last)) return !isCount;
+  if (words.some((word) => NOT_SECRET.test(word)) || PUBLIC_TOKEN.test(words.join(' '))) return false;
+  // A variable may say last whose password it is, as `DB_PASSWORD_ADMIN` does.
+  if (/^([A-Z\d]+_)*(PASSWORD|PASSWD|SECRET)_[A-Z\d]+$/.test(name) && /^[a-z].{5}/i.test(value)) return true;
   if (before !== undefined && /^(pwd|pw)$/.test(last)) return true;
   if (last === 'key' && KIND_OF_KEY.test(before ?? '')) return true;
   // A lock's token is a number.
@@ -44,7 +55,7 @@ export function isSecretSetting(name: string, value: string): boolean {
   if (before === 'erlang' && last === 'cookie') return true;
   if (/^(auth|authorization)$/.test(last) && /\d|\S{16}/.test(value)) return true;
   // In a log, `key=…` is a key of the store.
-  const isKey = last === 'key' && before !== undefined && /^(-|[^a-z]+$)/.test(name);
+  const isKey = last === 'key' && before !== undefined && !OF_STORE.test(before);
   const isHinted = words.some((word) => PASSWORD.test(word) || /^(token|cookie|salt|encrypt)$/.test(word));
   return (isKey || isHinted) && looksRandom(value);
 }
@@ -54,7 +65,7 @@ export function isPlaceholder(value: string): boolean {
 }
 
 function looksRandom(value: string): boolean {
-  return /^[\w+/=.-]{16,}$/.test(value) && /\d/.test(value) && /[a-z]/i.test(value);
+  return /^(base64:)?[\w+/=.-]{16,}$/.test(value) && /\d/.test(value) && /[a-z]/i.test(value);
 }
 
 function wordsOf(name: string): string[] {

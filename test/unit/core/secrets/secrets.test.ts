@@ -23,6 +23,7 @@ describe('a setting', () => {
     ...['DB_PASSWORD', 'PGPASSWORD', 'MYSQL_PWD', 'dbPass', '--requirepass', 'client.secret', 'API_KEY', 'apikey'],
     ...['GITHUB_TOKEN', 'SECRET_KEY_BASE', 'AWS_SECRET_ACCESS_KEY', 'PASSWORD_2', 'RABBITMQ_ERLANG_COOKIE'],
     ...['OPENSEARCH_INITIAL_ADMIN_PASSWORD', 'privkey', 'NODE_PRIV_KEY', 'psk', 'MNEMONIC'],
+    ...['DB_PASSWORD_ADMIN', 'SECRET_N1', 'INITIAL_ROOT_TOKEN'],
   ])('named %s is a secret', (name) => {
     expect(isSecretSetting(name, 'madeup')).toBe(true);
   });
@@ -41,12 +42,23 @@ describe('a setting', () => {
     ['GPG_KEY', 'A035C8C19219BA821ECEA86B64E628F8D684696D'],
     ['STRIPE_KEY', 'short'],
     ['bypass', 'cache'],
+    ['secrets', '3'],
+    ['startKey', RANDOM],
+    ['PASSWORD_ENCRYPTION', 'scram-sha-256'],
+    ['SECRET_TTL', '100000ms'],
+    ['--auth-token', 'jwt,ttl=5m'],
   ])('%s=%s is none', (name, value) => {
     expect(isSecretSetting(name, value)).toBe(false);
   });
 
   it('with a vague name is a secret if its value looks random', () => {
-    for (const name of ['STRIPE_KEY', 'VAULT_SECRET_ID']) expect(isSecretSetting(name, RANDOM)).toBe(true);
+    for (const name of ['STRIPE_KEY', 'VAULT_SECRET_ID', '--cluster-key', 'clusterKey', 'cluster_key'])
+      expect(isSecretSetting(name, RANDOM), name).toBe(true);
+    expect(isSecretSetting('APP_KEY', `base64:${RANDOM}`)).toBe(true);
+  });
+
+  it('is a secret although its value begins like the name of a method', () => {
+    expect(isSecretSetting('JWT_SECRET', 'jwt-made-up')).toBe(true);
   });
 });
 
@@ -151,6 +163,8 @@ describe('a file', () => {
       'n1.priv',
       'jwt.hex',
       'htpasswd',
+      'keys/n1',
+      '.ssh/deploy',
     ].map((name) => [`/p/${name}`, 'x']),
     ['/p/app.yml', 'password: several made up words # of the admin'],
     ['/p/store.p12', '\0'],
@@ -171,6 +185,9 @@ describe('a file', () => {
     ...['public_key.bin', 'n1-pub-key.hex', 'keys.go', 'monkey', 'key-value.conf'].map((name) => [`/p/${name}`, 'x']),
     ['/p/app.yml', 'password_file: my file\ntoken_bucket: 100\npassword: null # none yet'],
     ['/usr/share/misc/keys.json', '{}'],
+    ['/p/keys/n1.pub', 'x'],
+    ['/p/keys/n1.pem', PUBLIC_PEM],
+    ['/p/keys/Ring.class', '\0'],
     ['/p/public.der', publicKey.export({ type: 'spki', format: 'der' }).toString('latin1')],
     ['/p/truststore.jks', '\0'],
     ['/p/.env.example', 'DB_PASSWORD='],
