@@ -121,7 +121,7 @@ export class Session {
       error:
         error instanceof AssayError
           ? { code: error.code, message: hideSecrets(withPluginStack(error)), wayOut: error.wayOut }
-          : { code: 'defect', message: String(error) },
+          : { code: 'defect', message: hideSecrets(String(error)) },
     });
     this.noteError(error);
   }
@@ -151,9 +151,9 @@ function lineOf(text: string): string {
 }
 
 function stackOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  if (!(error instanceof Error)) return hideSecrets(String(error));
   const cause = error.cause === undefined ? '' : `\ncaused by ${stackOf(error.cause)}`;
-  return `${error.stack ?? error.message}${cause}`;
+  return `${hideSecrets(error.stack ?? error.message)}${cause}`;
 }
 
 function versions(): string {
