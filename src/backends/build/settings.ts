@@ -15,10 +15,14 @@ export function hashOfSettings(system: System, options: Record<string, unknown>)
     defaultMachinesOf(system, options).map(({ command }) => command),
     system.settingsHash?.(options),
   ]);
-  const contentOf = (path: string): string => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '');
-  const paths = text.match(/[\w.@+/-]+/g) ?? [];
   return hashOfValue([
     text.replaceAll(process.cwd(), '.').replace(/(?<![\w./])\/[\w.@+/-]+/g, (path) => basename(path)),
-    paths.map(contentOf).join(''),
+    hashesOfSettingsFilesIn(text),
   ]);
+}
+
+/** Joins the hashes of the files of settings whose paths a text has. */
+export function hashesOfSettingsFilesIn(text: string): string {
+  const paths = text.match(/[\w.@+/-]+/g) ?? [];
+  return paths.map((path) => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '')).join('');
 }

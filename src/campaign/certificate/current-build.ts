@@ -2,7 +2,7 @@
 import { buildPartsOf, type CodeHashes, hashOfBuild } from '../../backends/build/build.js';
 import { hashOfValue, memoizeByFile } from '../../backends/build/file-hashes.js';
 import { importedModulesOf } from '../../backends/build/modules.js';
-import { hashOfSettings } from '../../backends/build/settings.js';
+import { hashesOfSettingsFilesIn, hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -39,10 +39,14 @@ export async function buildOfCampaign(given: Certified, catalogue: Catalogue): P
   return { ...parts, "the nodes' command line or configuration": hashOfSettings(system, systemOptions) };
 }
 
-/** Covers what decides a run beside the program: the adapter, the other plugins, the nodes' settings, and Assay itself. */
+/**
+ * Covers what decides a run beside the program: the adapter, the other plugins, the nodes' settings, the files of settings
+ * that options name, such as a mapping, and Assay itself.
+ */
 export async function hashOfHarness(given: Omit<Certified, 'backends'>, catalogue: Catalogue): Promise<string> {
   const parts = await buildOfCampaign({ ...given, backends: [] }, catalogue);
-  return hashOfValue([hashOfBuild(parts), assayBuild().hash]).slice(0, 16);
+  const named = hashesOfSettingsFilesIn(JSON.stringify(given.systemOptions));
+  return hashOfValue([hashOfBuild(parts), named, assayBuild().hash]).slice(0, 16);
 }
 
 /** Performs a run, and looks at its build before and after it. A node that restarts loads its code again. */
