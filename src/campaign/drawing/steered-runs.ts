@@ -72,6 +72,12 @@ export async function missingFeatureFor(needs: readonly FaultKind[], drawer: Run
   return crash && `${system.name} is not expected to tolerate ${crash}`;
 }
 
+/** Why steps that need so many nodes cannot have them. Undefined if they can. */
+export function obstacleToSize(nodes: number, target: TargetSystem): string | undefined {
+  const forbidden = target.whyForbidsSize(nodes);
+  return forbidden && `it needs ${count(nodes, 'node')}, and ${forbidden}`;
+}
+
 /** Why the cluster cannot have the steps. Undefined if it can. */
 export async function obstacleToSteps(
   { nodes, needs = [], steps }: { nodes: number; needs?: readonly FaultKind[]; steps: Steps },
@@ -79,8 +85,8 @@ export async function obstacleToSteps(
 ): Promise<string | undefined> {
   const { target } = drawer;
   const { system, backend, catalogue, givenOptions } = target;
-  const forbidden = target.whyForbidsSize(nodes);
-  if (forbidden) return `it needs ${count(nodes, 'node')}, and ${forbidden}`;
+  const ofSize = obstacleToSize(nodes, target);
+  if (ofSize) return ofSize;
   const possible = await drawer.possible();
   const options = target.chosenOptions();
   const all = await findPlugin('backend', backend, catalogue.backends).abilities(system, undefined, options);

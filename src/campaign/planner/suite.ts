@@ -11,7 +11,13 @@ import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
 import { CONFORMANCE_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import { CONFORMANCE, isLeftOut, LOT_SOURCE } from '../drawing/scenario-table.js';
-import { getsTinyLimits, missingFeatureFor, obstacleToSteps, steeredRun } from '../drawing/steered-runs.js';
+import {
+  getsTinyLimits,
+  missingFeatureFor,
+  obstacleToSize,
+  obstacleToSteps,
+  steeredRun,
+} from '../drawing/steered-runs.js';
 import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
 
 /** A start of the cluster is costly, but a violation costs the later cases of its run their results. */
@@ -120,6 +126,16 @@ export class Suite {
 
   /** Notes the results of a run. @param batch its cases; none for a run by lot */
   learn(batch: readonly ConformanceCase[], run: PlayedRun): void {
+    this.noteResults(batch, run);
+    const { target } = this.drawer;
+    for (const { name, nodes } of this.playable) {
+      const row = this.rowOf(name);
+      if (!target.unstartedSizes.has(nodes) || row.result === 'passed' || row.result === 'failed') continue;
+      Object.assign(row, { result: 'not-reached', step: undefined, reason: obstacleToSize(nodes, target) });
+    }
+  }
+
+  private noteResults(batch: readonly ConformanceCase[], run: PlayedRun): void {
     const { state } = this;
     const { cases: all = [], verdict, doubt, cause } = run;
     const results = all.filter(({ noMessages }) => !noMessages);

@@ -169,6 +169,18 @@ describe('a size in which the cluster does not start', () => {
     expect(untestedSizes(record)).toEqual(NOT_TESTED);
   });
 
+  it('leaves its cases not reached, with the reason', async () => {
+    const drawer = new RunDrawer(RAFT, withAdapter());
+    const suite = (await Suite.of(drawer)) as Suite;
+    drawer.target.unstartedSizes.add(4);
+    suite.learn([], { verdict: 'valid' });
+    expect(suite.rowOf('half-of-the-votes')).toMatchObject({
+      result: 'not-reached',
+      reason: 'it needs 4 nodes, and the cluster does not start in that size',
+    });
+    expect(new Set(suite.open().map(({ nodes }) => nodes))).toEqual(new Set([3, 5]));
+  });
+
   it('is not blamed if the user chose it, or if no size starts', async () => {
     const chosen = await hunted(
       refusing((size) => size === 4),
