@@ -44,7 +44,7 @@ export function leaveSecretsOut({ trees, answers, options }: Packed, wanted: rea
     for (const [path, entry] of entries) {
       if (!entry.isRead) continue;
       // A mounted secret is often a link to a file with a meaningless name.
-      const names = [path, ...(links.get(path) ?? [])];
+      const names = [...(links.get(path) ?? []), path];
       const [kind] = names.flatMap((name) => secretKindOf(name, piecesOf(root + path)) ?? []);
       const isMeant = (name: string): boolean =>
         part === ARCHIVE_PARTS.machine ? tryOrUndefined(() => realpathSync(resolve(name))) === path : name === path;
