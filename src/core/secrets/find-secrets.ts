@@ -11,7 +11,7 @@ type TextKind = 'text' | 'code';
 
 /** No text without one of these has a secret. Most lines of a log end here. */
 const HINT =
-  /pass|secret|token|cred|auth|key|pw|psk|mnemonic|cookie|salt|encrypt|bearer|-u |-user|:\/\/[^\s/]*@|A[KS]IA|gh[pousr]_|_pat_|glpat|xox|sk[-_]|npm_|AIza|eyJ|LS0tLS1|hvs\.|\$[\dy]/i;
+  /pass|secret|token|cred|auth|key|pw|psk|mnemonic|cookie|salt|encrypt|bearer|-u |-user|user[ _]|hooks|:\/\/[^\s/]*@|A[KS]IA|gh[pousr]_|_pat_|glpat|xox|sk[-_]|npm_|AIza|eyJ|LS0tLS1|hvs\.|\$[\dy]/i;
 
 /** A header alone, as in a program that parses keys, is no key. Line ends may be escaped, as in JSON. */
 const PRIVATE_KEY =
@@ -34,6 +34,10 @@ const FORMS: readonly RegExp[] = [
   // A hash of a password, as in /etc/shadow.
   /:(\$(?:[156y]|2[aby]|apr1)\$[\w./$=]{20,})/dg,
   /(?<!\S)(?:-u|--user)[ =][\w.-]+:((?!\d+\b)(?=[a-z]*[^a-z\s"'])[^\s"']{6,})/dg,
+  // A user of Redis, and one in a JAAS file of ZooKeeper or Kafka.
+  /\b(?:user|setuser) \S{1,80} (?:\S{1,80} ){0,20}?>([^\s"'=]{4,200})/dgi,
+  /\buser_(?!(?:id|name|agent)\b)\w{1,80}="([^"\n]{1,200})"(?=;|[ \t]*\r?\n|\s+user_)/dg,
+  /(?:hooks\.slack\.com\/services|discord(?:app)?\.com\/api\/webhooks)\/([\w/-]{8,200})/dg,
 ];
 
 const NAME = '(?<![\\w./-])(?<name>[\\w.-]{2,80})';
@@ -48,6 +52,11 @@ const SETTINGS: readonly RegExp[] = [
   `^[ \\t-]{0,80}${NAME}[ \\t]*(?:[:=][ \\t]*|[ \\t])(?:${QUOTED}|(?<bare>[^\\s"'{[|>]\\S*?))[;,]?[ \\t]*(?:#.*)?\\r?$`,
   // Within a sentence, as in "wrong password: try again", a plain word is no value.
   `${NAME}(?=: ?(?<bare>(?=[a-zA-Z]*[\\d_!@#$%+-])[^\\s"',;)}\\]]{6,}))`,
+  // A number in JSON, and the first line of a block in YAML.
+  `${NAME}(?=\\\\?["'][ \\t]*:[ \\t]*(?<bare>\\d{4,80})\\b)`,
+  `${NAME}(?=:[ \\t]*[|>][+-]?\\r?\\n[ \\t]{1,80}(?<bare>\\S[^\\r\\n]{0,4000}))`,
+  // Name and value in fields of their own, as in Kubernetes and in XML.
+  `\\b(?:name|key)\\W{1,4}(?<name>[\\w.-]{2,80})(?=(?:</name>)?[\\s"',<]{1,80}value\\W{1,4}?(?<bare>[^\\s"'<>:=][^\\s"'<]{0,4000}))`,
   '<(?<name>[\\w.-]{2,80})>(?<bare>[^<\\s]+)</',
 ].map((source) => new RegExp(source, 'dgm'));
 

@@ -80,6 +80,14 @@ describe('a text', () => {
     'Authorization: Bearer %',
     'curl -u app:% n1',
     '<password>%</password>',
+    '<property name="db.password" value="%"/>',
+    '<name>db.password</name>\n  <value>%</value>',
+    '- name: DB_PASSWORD\n  value: %',
+    '{"name": "DB_PASSWORD", "value": "%"}',
+    'password: |-\n  %\nport: 1',
+    'user app on ~* >% +@all',
+    'Server { DigestLoginModule required user_admin="%"; };',
+    'POST https://hooks.slack.com/services/%',
   ])('loses the secret in %s', (form) => {
     expect(hideSecrets(form.replace('%', 'made-up-1'))).toBe(form.replace('%', '***'));
   });
@@ -91,9 +99,16 @@ describe('a text', () => {
     'http://n1:2380,n2=http://n2:2380 as user@host',
     'docker run --user 1000:1000',
     'the Bearer token is missing',
+    'put key=k1 value=17 by user app -> n2',
+    '{"token": 170001, "name": "n1", "value": "abcdef"}',
+    'request user_id="17";',
     'expected "-----BEGIN PRIVATE KEY-----"',
   ])('stays as it is: %s', (text) => {
     expect(hideSecrets(text)).toBe(text);
+  });
+
+  it('loses a password that JSON has as a number', () => {
+    expect(hideSecrets('{"password": 123456}')).toBe('{"password": ***}');
   });
 
   it('loses a remembered secret without its name, but no common word', () => {
@@ -110,9 +125,9 @@ describe('a text', () => {
     expect(lines.filter((line) => !line.startsWith('-----'))).toEqual(['before', '***', '***', '***', 'after']);
   });
 
-  it('is searched in linear time', () => {
-    for (const unit of ['token', 'key=', 'pass="', '://a:', '--key ', ' ', 'eyJ-'])
-      expect(hideSecrets(`auth ${unit.repeat(20_000)}`).length).toBeGreaterThan(0);
+  it('loses a secret behind a long run of what only begins like one', () => {
+    for (const unit of ['token', 'key=', 'pass="', '://a:', '--key ', ' ', 'eyJ-', 'user ', 'name '])
+      expect(hideSecrets(`auth ${unit.repeat(20_000)}\npassword=made-up-6`)).toMatch(/\npassword=\*{3}$/);
   });
 });
 
