@@ -11,6 +11,7 @@ import type {
 import { count, enumerated, messageOf, type PartialMessage, type PeerConnection, showTime } from 'assay/plugin';
 import type { VotersAt } from '../../core/contracts/member-changes.js';
 import type { PeerDecoder, PeerTraffic } from '../../core/contracts/peer-messages.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import type { Doubt } from './doubts.js';
@@ -139,13 +140,14 @@ export class PeerReader {
       return void check.observe({ kind: 'unread', link, port });
     own.bytes += bytes.length;
     this.bytes += bytes.length;
-    if (open.foreign !== undefined) return void this.skip(timeUs, link, port, open.foreign);
-    open.opening += bytes.toString('latin1', 0, OPENING_BYTES - open.opening.length);
-    const opening = `${port} ${open.opening}`;
     const described = (why: string): string =>
       `a connection from ${opener} to port ${port} of ${listener} could not be read: ${why}`;
     const end = (why: string, isByAssay = false): void =>
       this.stop(timeUs, why, isByAssay || settings.mayHaveSpoiltBytes?.() === true);
+    if (open.foreign !== undefined)
+      return void (this.beginsWithRaft(traffic) ? end(open.foreign) : this.skip(timeUs, link, port, open.foreign));
+    open.opening += bytes.toString('latin1', 0, OPENING_BYTES - open.opening.length);
+    const opening = `${port} ${open.opening}`;
     let messages: readonly DecodedMessage[];
     try {
       if (after === 0 && beginsTls(bytes)) throw new Error('it is encrypted with TLS');
@@ -192,6 +194,13 @@ export class PeerReader {
       if (settings.raftWire) this.steered.note(written, check.plain.names, settings.raftWire);
     }
     if (messages.length > 0) own.readBytes = own.bytes;
+  }
+
+  /** A pool may open a connection for a call that the decoder lacks, and later use it for entries. */
+  private beginsWithRaft({ connection, bytes, writer }: Extract<PeerTraffic, { readonly kind: 'written' }>): boolean {
+    const isOfRaft = (decoded: DecodedMessage): boolean =>
+      'raft' in decoded ? decoded.raft.type !== 'Other' : this.check.plain.names.kindsOf(decoded.body.type).length > 0;
+    return tryOrUndefined(() => this.settings.decoder(connection)(bytes, writer).some(isOfRaft)) === true;
   }
 
   private skip(timeUs: Micros, link: Link, port: number, why: string): void {

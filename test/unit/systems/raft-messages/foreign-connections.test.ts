@@ -7,6 +7,7 @@ import { Peers } from './peers.js';
 /** How rqlite's cluster service opens a connection: a byte for the shared port, a length, and Protobuf. */
 const SERVICE = Buffer.from([2, 6, 0, 0, 0, 0, 0, 0, 0, 8, 1, 18, 2, 10, 0, 10]);
 const TLS = Buffer.from([22, 3, 1, 0, 90, 1]);
+const ACKNOWLEDGEMENT = { type: 'AppendEntriesResponse', term: 1, success: true, matchIndex: 2 };
 
 /** n0 leads, and n1 and n2 follow. `between` comes before a second commit, which `followers` acknowledge. */
 function judged(between: (peers: Peers) => void, followers: string[], settings = {}) {
@@ -46,6 +47,17 @@ it("an unreadable connection that opens as Raft's do ends the check, even if it 
   const result = judged((peers) => void peers.write('n1', 'n0', Buffer.from('{"raft": ?\n')), []);
   expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('could not be read') });
 });
+
+it.each([{ raft: ACKNOWLEDGEMENT }, { body: ACKNOWLEDGEMENT }])(
+  'a skipped connection that later carries %j ends the check, and raises no alarm',
+  (message) => {
+    const pooled = { connection: { opener: 'n1', listener: 'n0', port: 7000 }, writer: 'opener' } as const;
+    const writes = [SERVICE, Buffer.from(`${JSON.stringify(message)}\n`)];
+    const next = (peers: Peers) =>
+      peers.reader.observe(++peers.timeUs, { kind: 'written', ...pooled, bytes: writes.shift() as Buffer });
+    expect(judged(next, [])).toMatchObject({ verdict: 'unknown', anomalies: [] });
+  },
+);
 
 it('the check is unknown if only the votes and heartbeats can be read', () => {
   const peers = new Peers();
