@@ -65,8 +65,8 @@ export function eventWithoutSecrets(event: RunEvent): RunEvent {
 export function recordWithoutSecrets(record: RunRecord): RunRecord {
   const { narrative, story, facts, error, assertions } = record;
   const checks = record.checks.map((check) => {
-    const { summary, lacks, anomalies, marked } = check;
-    return { ...check, ...hideSecretsIn({ summary, anomalies, ...(lacks && { lacks }), ...(marked && { marked }) }) };
+    const { checker, workload, coverage, ...texts } = check;
+    return { ...check, ...hideSecretsIn(texts) };
   });
   const quoting = {
     narrative,
