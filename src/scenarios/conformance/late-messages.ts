@@ -20,12 +20,21 @@ const S1_FOLLOWS = 'S2 is elected by S3; S2 commits 1 with S3; S3 is elected by 
 const OVERWRITTEN = 'then; S2 is elected by S1; S2 commits 1 with S1; read at S2 with S1';
 
 const DEPOSED = 'S2 is elected by S3; S2 commits 1 with S3';
-const S3_SERVES = 'then; read at S1 with S3; S3 is elected by S1; S3 commits 1 with S1; read at S3 with S1';
+/** S1 is the candidate, because a read may leave it with the longer log. */
+const S1_RETURNS = 'then; read at S1 with S3; S1 asks S3 for a vote; S1 commits 1 with S3; read at S1 with S3';
+
+/** An answer need not show which request it accepts. The receiver's later messages show that it has lost entries. */
+const OF_OLD_ENTRIES = [
+  'AcceptAppendEntriesRequest',
+  'TermMonotonic',
+  'RequestVote',
+  'RejectAppendEntriesRequest',
+] as const;
 
 const LATE: Readonly<Record<string, Late>> = {
   entries: {
     must: 'rejects a request to append entries that has an earlier term',
-    specifiedBy: ['AcceptAppendEntriesRequest', 'TermMonotonic'],
+    specifiedBy: OF_OLD_ENTRIES,
     properties: ['LeaderCompleteness', 'StateMachineSafety'],
     follower: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; release to a follower of a later term; ${OVERWRITTEN}`,
     candidate: `${ENTRY}; S3 is elected by S2; S3 commits 1 with S2; S2 gives up on its leader
@@ -84,12 +93,12 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     name: 'deposed-leader',
     rule: 'A node rejects the leader of an earlier term, which then steps down.',
     section: '§5.1',
-    specifiedBy: ['AcceptAppendEntriesRequest', 'TermMonotonic'],
+    specifiedBy: OF_OLD_ENTRIES,
     properties: ['ElectionSafety', 'LeaderCompleteness'],
     script: [
       // A held entry arrives even if its leader checks its quorum, and has stepped down since.
-      `hold a new entry from S1 to S3; ${DEPOSED}; release; ${S3_SERVES}`,
-      ...behindLeader(DEPOSED, `write 1 at S1; S1 reaches S3 once; ${S3_SERVES}`),
+      `hold a new entry from S1 to S3; ${DEPOSED}; release; ${S1_RETURNS}`,
+      ...behindLeader(DEPOSED, `write 1 at S1; S1 reaches S3 once; ${S1_RETURNS}`),
     ],
   },
   {

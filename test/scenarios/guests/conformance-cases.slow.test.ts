@@ -97,6 +97,15 @@ it('a rule that no message can depart from is refused, because the script would 
   await expect(playSteps(server(), steps)).rejects.toThrow(/must be some of .*BecomeLeader/);
 });
 
+it('a node that obeys a deposed leader is caught even if that leader has the longer log', async () => {
+  const steps = caseSteps('deposed-leader').map((step) => {
+    const script = String(step.options.script).replace('S2 is elected', 'write 4 at S1; $&');
+    return withNemesisOptions(step, { script });
+  });
+  const { cases } = await playSteps({ ...server(), systemOptions: { mistake: 'obeys-old-leaders', batch: 2 } }, steps);
+  expect(cases?.[0]?.result).toBe('failed');
+});
+
 it('Figure 8 finds the size of a batch that is no power of two', async () => {
   const { cases } = await playCase(
     { system: 'tcp-raft', systemOptions: { mistake: 'commits-old-terms', batch: 100 } },
