@@ -6,7 +6,8 @@ import { withLines } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import { Reading } from './reading.js';
 import type { Traffic, Written } from './traffic.js';
-import { type Unread, type VerdictSettings, verdictOnMessages } from './verdict.js';
+import type { Unread } from './unread.js';
+import { type VerdictSettings, verdictOnMessages } from './verdict.js';
 import { quorumTable } from './voters.js';
 
 /** How much of a run's beginning is kept to be read again, in events and in bytes. */

@@ -20,7 +20,7 @@ import { ForeignConnections, OPENING_BYTES } from './foreign-connections.js';
 import { type CheckSettings, MessageCheck } from './message-check.js';
 import { SteeredMessages } from './steered-messages.js';
 import type { Written } from './traffic.js';
-import type { Unread } from './verdict.js';
+import type { Unread } from './unread.js';
 
 /** The most unanswered requests that are remembered for one end of a connection. */
 const MOST_REQUESTS = 4096;

@@ -4,8 +4,8 @@ import { FieldFinder, type Fields, UnreadableMessage } from './fields.js';
 import { GroupKey } from './group-keys.js';
 import { type GroupSettings, RaftGroup } from './raft-group.js';
 import type { Traffic, Written } from './traffic.js';
+import type { Unread } from './unread.js';
 import { UnexplainedTraffic } from './unseen-snapshots.js';
-import type { Unread } from './verdict.js';
 
 /** The most Raft groups that are checked. */
 export const MOST_GROUPS = 500;

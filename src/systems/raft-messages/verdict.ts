@@ -8,18 +8,11 @@ import { adapterFieldsOf, MESSAGE_KINDS, type NameMapping, sourceOf } from './ma
 import type { RaftGroup } from './raft-group.js';
 import type { Reading } from './reading.js';
 import { mayBeOmittedZero } from './unmapped-fields.js';
+import type { Unread } from './unread.js';
 
 export interface VerdictSettings extends FindingSettings, DoubtSettings {
   /** Whether the nodes need not run Raft at all, so that a run without any of its messages gets no result. */
   readonly isOptional?: boolean;
-}
-
-/** Why not all traffic was read. */
-export interface Unread {
-  /** Continues "Not checked: ". */
-  readonly why: string;
-  /** Whether a fault, the run's options or one of Assay's limits has caused it. Otherwise the check is unknown. */
-  readonly isByAssay?: boolean;
 }
 
 interface Evidence extends VerdictSettings {
