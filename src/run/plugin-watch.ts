@@ -108,11 +108,6 @@ export class PluginErrorWatch {
     this.clock = clock;
   }
 
-  /** Whether the `status` of a user's adapter has thrown, or has returned what Assay refuses. */
-  get hasFailedInStatus(): boolean {
-    return this.hasThrownIn('status') || this.statuses?.hasRefused === true;
-  }
-
   hasThrownIn(member: string): boolean {
     return [...this.thrown.keys()].some((what) => what.endsWith(` threw in ${member}`));
   }

@@ -41,7 +41,7 @@ import { LivenessLog } from './rest/liveness-log.js';
 import { RunLimiter } from './run-limiter.js';
 import { GroupWire } from './steps/cluster-view.js';
 
-/** What the steps and the features of one run share. It knows no feature: those add themselves to `hooks`. */
+/** What the steps and the features of one run share. A feature adds itself to `hooks`. */
 export class RunContext {
   readonly hooks = new Hooks();
   readonly startedAt = new Date();

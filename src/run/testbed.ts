@@ -140,7 +140,7 @@ export class Testbed {
     this.poller.watch().catch((error) => {
       run.note(`the nodes' status is no longer polled: ${messageOf(error)}`);
       // The checks would go on with the node's last status, and so blame the node or miss its mistakes.
-      if (run.plugins.hasFailedInStatus && !this.isOver && !run.signal.aborted) run.fail(error);
+      if (!this.isOver && !run.signal.aborted) run.fail(error);
     });
   }
 

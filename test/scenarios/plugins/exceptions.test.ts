@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Protocol } from '../../../src/core/contracts/protocol.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { AssayError } from '../../../src/core/kernel/errors.js';
@@ -44,6 +44,20 @@ function withNode(change: (protocol: Protocol<unknown>) => unknown): { system: P
     (context.id === 'n2' ? change(node.create(context)) : node.create(context)) as Protocol<unknown>;
   return { system: { node: { ...node, create } } };
 }
+
+it("a built-in system's status that throws ends the run", async () => {
+  const { status } = raft;
+  let polls = 0;
+  const spy = vi
+    .spyOn(raft, 'status')
+    .mockImplementation(async (...given) => (given[1] === 'n2' && ++polls > 10 ? boom() : status(...given)));
+  onTestFinished(() => spy.mockRestore());
+  const { verdict, error } = await run(
+    { system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 5000, rate: 20 },
+    { catalogue: own },
+  );
+  expect([verdict, error?.message]).toEqual(['unknown', expect.stringContaining('boom')]);
+});
 
 it('a frozen system keeps its fields while its exceptions are watched', async () => {
   const catalogue = { ...own, systems: new Map([['mine', Object.freeze({ ...raft, name: 'mine' })]]) };

@@ -41,7 +41,6 @@ const OTHER_NAMES: Readonly<Record<string, Field>> = {
  * the role "shutdown", is left out, and counts against the run only if its field never has a better one.
  */
 export class StatusReader {
-  hasRefused = false;
   private readonly usable = new Set<string>();
   /** The first value of each field that the checks could not use. */
   private readonly unusable = new Map<string, { readonly field: Field; readonly value: unknown }>();
@@ -149,7 +148,6 @@ export class StatusReader {
   }
 
   private refusal(field: Field, value: unknown): AssayError {
-    this.hasRefused = true;
     return new AssayError(
       'plugin',
       `${this.source} returned a malformed result from status: \`${field}\` is ${shown(value)}, not ${FORMS[field]}`,
