@@ -63,6 +63,7 @@ export default defineSystem({
   administration: {
     transferLeadership: stepDown,
     changeMembership: changeMembers,
+    changeStages: [],
     maintenanceActions: (options) => (options.basic ? [] : MAINTENANCE_ACTIONS),
     runMaintenance,
     returnsEmpty: true,

@@ -112,6 +112,7 @@ export default defineSystem({
   },
   administration: {
     changeMembership,
+    changeStages: [],
     maintenanceActions: ['snapshot'],
     runMaintenance,
     transferLeadership,

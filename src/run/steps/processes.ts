@@ -75,8 +75,10 @@ export class Processes {
    */
   remove(node: NodeId, staysAt?: 'learner'): Promise<boolean> {
     const { injector, nodes } = this.stage.context;
-    const { changeStages = [], leastMembers = 1 } = this.system;
-    if (staysAt && !changeStages.includes(staysAt)) throw new MissingFeature('the adapter has no learners');
+    const { changeStages, leastMembers = 1 } = this.system;
+    if (staysAt && !changeStages)
+      throw new Stall('the adapter has no `changeStages` to say if there are learners', 'surely');
+    if (staysAt && !changeStages?.includes(staysAt)) throw new MissingFeature('the server has no learners');
     if (nodes.length - this.changes.length <= leastMembers)
       throw new Stall(`the adapter needs ${leastMembers} members`, 'surely');
     if (!this.isFree(node) || injector.isAway(node, ['remove-member'])) throw new Stall(`another fault holds ${node}`);

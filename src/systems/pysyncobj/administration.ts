@@ -7,6 +7,7 @@ const changeSchema = z.object({ error: z.string().nullable(), members: z.array(z
 const delaySchema = z.object({ delayed: z.number() });
 
 export const administration: Administration<unknown> = {
+  changeStages: [],
   // The library has no learners, so `promote` only waits until the addition is committed.
   async changeMembership(requests, leader, { change, node }) {
     const refusal = (why: string) => ({ confirmed: false, detail: `${leader} did not ${change} ${node}: ${why}` });

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { raftSteps } from '../../../src/core/contracts/raft-steps.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { run } from '../../../src/library.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { findPlugin } from '../../../src/run/catalogue/catalogue.js';
 import { stepsByLot } from '../../../src/scenarios/conformance/index.js';
 import { caseCatalogue, caseSteps, playCase, playSteps } from '../../support/cases.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
@@ -33,6 +35,16 @@ it.each([
   'entry-of-leader',
 ])('the reference reaches the case %s, although it has pre-votes and no-ops, and checks its quorum', async (name) => {
   expect(await playCase({ system: 'raft' }, name)).toMatchObject({ verdict: 'valid', cases: [{ result: 'passed' }] });
+});
+
+it.each([
+  [[], 'ruled-out'],
+  [undefined, 'not-reached'],
+])('with the change stages %j, the case of a learner is %s', async (changeStages, result) => {
+  const mine = { ...findPlugin('system', 'raft', caseCatalogue.systems), name: 'mine', changeStages } as System;
+  const catalogue = { ...caseCatalogue, systems: new Map([['mine', mine]]) };
+  const { cases } = await playSteps({ system: 'mine' }, caseSteps('commit-by-learner'), { catalogue });
+  expect(cases?.[0]?.result).toBe(result);
 });
 
 it('a Maelstrom node that does not sync its log fails a case, and passes it if it does', async () => {
