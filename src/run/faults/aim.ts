@@ -26,11 +26,11 @@ import type { AvoidedPlaces } from '../../core/ports/places.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
-import { isAwaitedEvent } from './awaited-events.js';
 import type { FileOperationWatch, FileWait } from './file-operations.js';
 import { LeastTriedChooser } from './least-tried.js';
 import { OwnCodeSweep } from './own-code-sweep.js';
 import { WeightedPlaceSampler } from './place-sampler.js';
+import { isAwaitedEvent } from './round-options.js';
 
 /**
  * The two ways in which `at=any` waits: for how many places at once, and for how long. A busy place would always come

@@ -2,14 +2,7 @@ import type { Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { RoundOptions } from './round-options.js';
-
-/** The values of `until` that need no other step, so that any round can have them. */
-export type AwaitedEvent = Extract<RoundOptions['until'], 'deposed' | 'timeout'>;
-
-export function isAwaitedEvent(until: RoundOptions['until'] | undefined): until is AwaitedEvent {
-  return until === 'deposed' || until === 'timeout';
-}
+import type { AwaitedEvent } from './round-options.js';
 
 interface EventContext {
   readonly clock: Clock;

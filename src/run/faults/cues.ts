@@ -5,27 +5,8 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { Link } from '../../core/ports/faults.js';
 import { MessageOrderTracker, orderOption, unbundled } from './message-orders.js';
+import type { Cue } from './round-options.js';
 import { isOfType } from './typed-cues.js';
-
-/**
- * Events right after which a round of faults can begin. None needs a trace.
- *
- * - `ack`: a node has told a client that its update succeeded.
- * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
- *   If the nemesis names a type: a node has sent any message of that type.
- * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
- * - `between`: a guest has synced one change, and begun the next before it has sent a message.
- * - `hold`: a node may have stored half of a held thread's work. It has synced while that thread kept it from answering, or
- *   has written a snapshot at the release.
- * - `stall`: a thread of a node has been paused.
- * - `join`: a removed node runs again, and has sent one of its first messages. It may be no member yet.
- * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
- */
-export const CUES = ['ack', 'message', 'disk', 'between', 'hold', 'stall', 'join', 'rare'] as const;
-export type Cue = (typeof CUES)[number];
-
-/** The cues that only guests give. */
-export const DISK_CUES: readonly Cue[] = ['disk', 'between'];
 
 /**
  * How many consecutive messages of one type on a link count as cues. It is more than one because the second and third

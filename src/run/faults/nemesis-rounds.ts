@@ -12,11 +12,12 @@ import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import { type PlannedNemesis, pausesAtFunctions } from '../plan/plan-nemesis.js';
 import type { EntryWaiter } from './aim.js';
-import { type EventWaiter, isAwaitedEvent } from './awaited-events.js';
-import { type Cue, type CueSource, type CueWaiter, REJOIN_CUE_COUNT } from './cues.js';
+import type { EventWaiter } from './awaited-events.js';
+import { type CueSource, type CueWaiter, REJOIN_CUE_COUNT } from './cues.js';
 import type { ActiveFault, FaultInjector } from './fault-injector.js';
 import type { MajorityFirstHealer } from './majority-first.js';
-import { drawDurationMs } from './round-options.js';
+import type { Cue } from './round-options.js';
+import { drawDurationMs, isAwaitedEvent } from './round-options.js';
 import { nodesReachingTwins, type TwinClientGate } from './twin-client-gate.js';
 
 interface RoundsContext {

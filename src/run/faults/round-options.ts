@@ -1,7 +1,26 @@
 import { z } from 'zod';
 import { durationMs } from '../../core/contracts/options.js';
 import type { Random } from '../../core/kernel/random.js';
-import { CUES } from './cues.js';
+
+/**
+ * Events right after which a round of faults can begin. None needs a trace.
+ *
+ * - `ack`: a node has told a client that its update succeeded.
+ * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
+ *   If the nemesis names a type: a node has sent any message of that type.
+ * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
+ * - `between`: a guest has synced one change, and begun the next before it has sent a message.
+ * - `hold`: a node may have stored half of a held thread's work. It has synced while that thread kept it from answering, or
+ *   has written a snapshot at the release.
+ * - `stall`: a thread of a node has been paused.
+ * - `join`: a removed node runs again, and has sent one of its first messages. It may be no member yet.
+ * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
+ */
+export const CUES = ['ack', 'message', 'disk', 'between', 'hold', 'stall', 'join', 'rare'] as const;
+export type Cue = (typeof CUES)[number];
+
+/** The cues that only guests give. */
+export const DISK_CUES: readonly Cue[] = ['disk', 'between'];
 
 const DURATION_MS = 3000;
 
@@ -88,6 +107,13 @@ export const ROUND_OPTIONS = {
 };
 
 export type RoundOptions = z.output<z.ZodObject<typeof ROUND_OPTIONS>>;
+
+/** The values of `until` that need no other step, so that any round can have them. */
+export type AwaitedEvent = Extract<RoundOptions['until'], 'deposed' | 'timeout'>;
+
+export function isAwaitedEvent(until: RoundOptions['until'] | undefined): until is AwaitedEvent {
+  return until === 'deposed' || until === 'timeout';
+}
 
 const SHORTEST_MS = 50;
 export const LONGEST_ROUND_MS = 15_000;

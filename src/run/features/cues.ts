@@ -3,7 +3,8 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
 import { operationName } from '../../core/ports/file-operations.js';
-import { type Cue, type CueWaiter, DISK_CUES } from '../faults/cues.js';
+import type { CueWaiter } from '../faults/cues.js';
+import { type Cue, DISK_CUES } from '../faults/round-options.js';
 import type { RunContext } from '../run-context.js';
 
 /** Gives the cues that come from the nodes. Watching these costs time, so it is done only for a nemesis that waits. */

@@ -3,36 +3,14 @@ import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { Lasting } from '../combined/lasting.js';
+import { ADDITIONS, type Addition, isAddition, type LoadAddition } from '../plan/load-additions.js';
 import type { ClientLoad, LoadRestriction } from './client-load.js';
 import type { ReadProbes } from './read-probes.js';
 
 const POLL_US = 10_000;
 
-interface Addition {
-  /** Each workload that keeps these open gets the operations. Default: the run's workloads take turns. */
-  readonly of?: Lasting;
-  readonly perSecond: number;
-  /** Bounds the episode's cost. */
-  readonly most: number;
-}
-
-/** The loads that add operations. */
-const ADDITIONS = {
-  // Several updates are in flight as soon as messages are late.
-  busy: { perSecond: 150, most: 300 },
-  watches: { of: 'watch', perSecond: 150, most: 300 },
-  // Clients must renew their leases through the whole of a long fault.
-  leases: { of: 'lease', perSecond: 20, most: 600 },
-} as const satisfies Record<string, Addition>;
-
 /** One workload's added operations leave this share of the clients to the others, even if they hang at a paused node. */
 const SPARED_CLIENTS = 1 / 4;
-
-export type LoadAddition = keyof typeof ADDITIONS;
-
-export function isAddition(load: string): load is LoadAddition {
-  return Object.hasOwn(ADDITIONS, load);
-}
 
 interface EpisodeLoadContext {
   readonly clock: Clock;

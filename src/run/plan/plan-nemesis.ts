@@ -16,13 +16,11 @@ import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js'
 import { isCodeSweep } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
-import { isAwaitedEvent } from '../faults/awaited-events.js';
 import { requireStage } from '../faults/change-stages.js';
-import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { noFileDamageError } from '../faults/file-damage.js';
-import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
+import { type Cue, DISK_CUES, isAwaitedEvent, ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
 import { PEER_CUE_TYPES } from '../faults/typed-cues.js';
-import { isAddition } from '../load/episode-load.js';
+import { isAddition } from './load-additions.js';
 import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import {
