@@ -25,7 +25,6 @@ import {
 import type { AvoidedPlaces } from '../../core/ports/places.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
-import type { RunPlan } from '../plan/plan-run.js';
 import type { FileOperationWatch, FileWait } from './file-operations.js';
 import { LeastTriedChooser } from './least-tried.js';
 import { OwnCodeSweep } from './own-code-sweep.js';
@@ -301,23 +300,6 @@ function onlyAt(node: () => NodeId | undefined, all: FunctionTracer): FunctionTr
     watchOnce: (...given) => all.watchOnce(...given),
     next: (wanted) => all.next({ ...wanted, node: node() ?? wanted.node }),
   };
-}
-
-/** The names that the run's nemeses or its schedule wait for. */
-export function awaitedFunctions(plan: RunPlan): string[] {
-  return [...new Set(codeLocationsOf(plan).filter((name) => !isChosenByAssay(name)))].sort();
-}
-
-export function awaitsFunctions(plan: RunPlan): boolean {
-  return codeLocationsOf(plan).length > 0;
-}
-
-function codeLocationsOf({ nemeses, options }: RunPlan): string[] {
-  const names = [
-    ...nemeses.map(({ at }) => at?.name),
-    ...(options.schedule?.faults ?? []).map(({ at }) => at?.function),
-  ];
-  return names.flatMap((name) => (name === undefined || isFileOperation(name) ? [] : name));
 }
 
 /** The functions that `given` names: among those that count, or else in the program's other libraries. */

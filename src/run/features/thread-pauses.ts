@@ -1,9 +1,10 @@
 import { isCodeSweep } from '../../core/ports/functions.js';
 import type { DataLossCheck } from '../audit/audit.js';
-import { awaitsFunctions, EntryWaiter } from '../faults/aim.js';
+import { EntryWaiter } from '../faults/aim.js';
 import type { Clients } from '../load/clients.js';
 import { ConflictingOperations } from '../load/conflicting-operations.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
+import { awaitsFunctions } from '../plan/code-locations.js';
 import { pausesAtFunctions } from '../plan/plan-nemesis.js';
 import type { Testbed } from '../testbed.js';
 import { maySkipDraws, newFaultLoad } from './fault-load.js';
