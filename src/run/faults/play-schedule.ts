@@ -1,5 +1,3 @@
-import type { WorkloadRun } from '../../core/contracts/workload.js';
-import type { Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
@@ -7,9 +5,7 @@ import type { TargetLosses } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { FunctionTracer, PausedEntry } from '../../core/ports/functions.js';
-import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
-import { CombinedRun } from '../combined/combined-run.js';
-import { targetedAtNode } from '../load/targeted-operation.js';
+import type { ScheduledFault } from '../../results/store/schedule.js';
 import { findFunctions, requireFunctions } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import type { FileOperationWatch } from './file-operations.js';
@@ -91,59 +87,4 @@ function entryAt(
 function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): TargetLosses | undefined {
   const lostBy = (index: number) => lost?.filter(({ node }) => node === nodesOf(fault)[index]) ?? [];
   return lost && new Map(nodesOf(cast).map((node, index) => [node, lostBy(index)]));
-}
-
-/**
- * Draws the workload's operations, and skips those that the schedule does not list. Once the list is exhausted, it
- * skips no more.
- *
- * @param onSkipped tells the workload that the operation had no effect
- * @param onTaken gets the number of each drawn operation that is not skipped, if the workload may have simpler ones
- * @param roles they rename the nodes that the list names
- * @returns a function that draws the next. In a run with several workloads, it takes the one to ask unless the list names it.
- */
-export function listedOperations(
-  workload: WorkloadRun,
-  { operations: listed, renewals = [], simpler = [] }: Pick<Schedule, 'operations' | 'renewals' | 'simpler'>,
-  onSkipped: (operation: Operation) => void,
-  onTaken?: (number: number, simpler: () => Iterable<Operation>) => void,
-  roles?: NodeMapping,
-): (wanted?: string) => Operation {
-  let drawn = 0;
-  let taken = 0;
-  const simplerThan = workload.simplerThan?.bind(workload);
-  const combined = workload instanceof CombinedRun ? workload : undefined;
-  const advance = (): void => {
-    if (renewals.includes(drawn++)) workload.renewKeys?.();
-  };
-  return (wanted) => {
-    const entry = listed?.[taken++];
-    const { operation, number = drawn, node: part = operation?.node, ownNumber = 0 } = entry ?? {};
-    const drawer = entry ? entry.workload : wanted;
-    const draw = (): Operation => {
-      advance();
-      return combined ? combined.next(drawer) : workload.next();
-    };
-    const node = part && (roles?.playerOf(part) ?? part);
-    if (operation) return roles && node ? { ...operation, node } : operation;
-    if (combined && drawer) {
-      // Each workload skips only its own operations, so that it draws the same ones whichever others are listed.
-      while (drawn < number) advance();
-      while (combined.drawsOf(drawer) < ownNumber) onSkipped(combined.next(drawer));
-    }
-    while (drawn < number) onSkipped(draw());
-    if (!simplerThan) return targetedAtNode(draw(), node);
-    const own = drawn;
-    const path = simpler.find((each) => each.number === own)?.path ?? [];
-    // With other timing, a workload that learns may draw another operation, which has fewer simpler ones.
-    const chosen = path.reduce((before, index) => itemAt(simplerThan(before), index) ?? before, draw());
-    onTaken?.(own, () => simplerThan(chosen));
-    return targetedAtNode(chosen, node);
-  };
-}
-
-function itemAt<Item>(items: Iterable<Item>, index: number): Item | undefined {
-  let left = index;
-  for (const item of items) if (left-- === 0) return item;
-  return undefined;
 }
