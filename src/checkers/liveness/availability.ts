@@ -32,6 +32,9 @@ export interface AvailabilityOptions {
   readonly readsFirst?: { readonly anomaly: Anomaly | undefined } | undefined;
 }
 
+/** When a run first asks a healed cluster. The check needs a request in the first half of the time for recovery. */
+export const FIRST_PROBE_SHARE = 0.4;
+
 /** The two kinds of operations that must succeed again after the faults. */
 export type ReadOrUpdate = 'read' | 'update';
 

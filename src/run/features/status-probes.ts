@@ -1,12 +1,11 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { runHas } from '../../core/contracts/revisions.js';
-import type { DigestEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { DigestPoller } from '../load/digest-poller.js';
+import type { DigestPoller } from '../load/digest-poller.js';
 import type { Testbed } from '../testbed.js';
 
 /** The interval of the polls during an election, as a share of its declared length. */
@@ -87,9 +86,4 @@ export function addRecoveryPolls({ run, cluster, clock, poller }: Testbed): void
       for (const node of leaders.length > 0 ? leaders : cluster.nodes) poller.hurry(node, 1);
     },
   });
-}
-
-export function digestPollerOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): DigestPoller {
-  const { status, health } = run.liveness;
-  return new DigestPoller({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });
 }

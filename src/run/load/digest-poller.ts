@@ -7,6 +7,7 @@ import { digestsIn, type StateDigest } from '../../core/history/state-digests.js
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
+import type { Testbed } from '../testbed.js';
 
 const ANSWER_LIMIT_US = usFromMs(3000);
 
@@ -228,4 +229,9 @@ function haveMet(answers: readonly (readonly StateDigest[])[]): boolean {
       return own.some(({ index }) => lists.every((list) => list.some((given) => given.index === index)));
     }),
   );
+}
+
+export function digestPollerOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): DigestPoller {
+  const { status, health } = run.liveness;
+  return new DigestPoller({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });
 }

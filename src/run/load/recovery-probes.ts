@@ -1,13 +1,10 @@
-import { type ReadOrUpdate, readOrUpdateOf } from '../../checkers/liveness/availability.js';
+import { FIRST_PROBE_SHARE, type ReadOrUpdate, readOrUpdateOf } from '../../checkers/liveness/availability.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ClientLoad } from './client-load.js';
 import type { RecoveryWatch } from './recovery-watch.js';
 import type { TargetedOperation } from './targeted-operation.js';
 
-/** `availability` needs a request in the first half of the time for recovery. */
-export const FIRST_PROBE_SHARE = 0.4;
-
-/** The shares of that time at which to ask. */
+/** The shares of the time for recovery at which to ask. */
 const SHARES: readonly number[] = [FIRST_PROBE_SHARE, 0.7, 0.85, 0.95];
 
 /** How many operations are drawn to find a read, or an update. */

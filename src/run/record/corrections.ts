@@ -1,7 +1,7 @@
 import { VARY_PAUSES_AFTER_MS } from '../../backends/ask-leader.js';
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
-import { AVAILABILITY_CHECK, recoveryMsOf } from '../../checkers/liveness/availability.js';
+import { AVAILABILITY_CHECK, FIRST_PROBE_SHARE, recoveryMsOf } from '../../checkers/liveness/availability.js';
 import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { REVISIONS, type RevisedBehaviour, runHas } from '../../core/contracts/revisions.js';
@@ -9,7 +9,6 @@ import { isHashOfGuests } from '../../core/kernel/program-hash.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { isAnyFileOfStep, isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { FIRST_PROBE_SHARE } from '../load/recovery-probes.js';
 
 interface Correction {
   /** The first {@link REVISION} that has it. */
