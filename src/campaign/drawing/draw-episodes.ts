@@ -2,7 +2,7 @@ import type { Steps } from '../../core/contracts/scenario-steps.js';
 import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { combineWorkloads, type WorkloadChoice, workloadsOf } from '../../run/catalogue/combined-workloads.js';
+import { combineWorkloads, type WorkloadChoice, workloadsOf } from '../../results/store/workload-choice.js';
 import { withSufficientTimeLimit } from '../calibration/calibrate.js';
 import { BASELINE_MS } from '../calibration/server-limits.js';
 import { type AuditCrash, pausesThreads, possibleAuditNemeses, withBareQuorums } from './audits.js';

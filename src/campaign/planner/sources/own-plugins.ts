@@ -1,6 +1,6 @@
 import { Random } from '../../../core/kernel/random.js';
 import { countEpisodes } from '../../../results/store/run-record.js';
-import { workloadsOf } from '../../../run/catalogue/combined-workloads.js';
+import { workloadsOf } from '../../../results/store/workload-choice.js';
 import { chosenSchedules } from '../../drawing/any-nemesis.js';
 import { isLeftOut } from '../../drawing/scenario-table.js';
 import { ownNemesesOf, usersScenariosOf, usersWorkloadsOf } from '../../drawing/users-plugins.js';

@@ -6,12 +6,13 @@ import type { Workload, WorkloadRun } from '../../../../src/core/contracts/workl
 import type { Operation, RunEvent } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { countProperties } from '../../../../src/results/properties/count.js';
+import { combineWorkloads, workloadsOf } from '../../../../src/results/store/workload-choice.js';
 import { describeCaveats, hasJudgedNothing } from '../../../../src/results/verdict/marks.js';
 import { findSystem, findWorkload, loadCatalogue, pluginNamesOf } from '../../../../src/run/catalogue/catalogue.js';
-import { combineWorkloads, sharingWith, workloadsOf } from '../../../../src/run/catalogue/combined-workloads.js';
 import { parseOptions } from '../../../../src/run/catalogue/parse-options.js';
 import type { CombinedRun } from '../../../../src/run/combined/combined-run.js';
 import { combinedWorkload } from '../../../../src/run/combined/combined-workload.js';
+import { sharingWith } from '../../../../src/run/combined/sharing.js';
 import { workloadArgument } from '../../../../src/run/record/replay-command.js';
 import { runWith } from '../../results/verdict/sample-runs.js';
 
