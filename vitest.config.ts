@@ -11,7 +11,7 @@ const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const alias = [
   { find: /^assay$/, replacement: source('./src/index.ts') },
   { find: /^assay\/plugin$/, replacement: source('./src/systems/plugin/index.ts') },
-  { find: /^assay\/compose$/, replacement: source('./src/run/compose/index.ts') },
+  { find: /^assay\/compose$/, replacement: source('./src/run/catalogue/compose/index.ts') },
   { find: /^assay\/systems$/, replacement: source('./src/systems/index.ts') },
   { find: /^assay\/spec$/, replacement: source('./src/conformance/spec/index.ts') },
   { find: /^assay\/linearizability-checker$/, replacement: source('./src/checkers/standalone.ts') },

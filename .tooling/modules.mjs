@@ -9,7 +9,7 @@ import { joinedChunks, sourcePath, withConstants, withoutImpliedImports } from '
 const CHUNKS = 'src/chunks';
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
-const PLUGINS = /^((src\/systems|workloads|nemeses)\/[^/]+|src\/run\/compose\/compose)\.ts$/;
+const PLUGINS = /^((src\/systems|workloads|nemeses)\/[^/]+|src\/run\/catalogue\/compose\/compose)\.ts$/;
 const PROTOCOLS = /^spec\/[^/]+\/protocol\.ts$/;
 
 /** Sources that something loads by their path, beside the package's `exports`. */

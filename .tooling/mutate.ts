@@ -65,7 +65,7 @@ const bundler = await context({
   packages: 'external',
   alias: {
     assay: './src/index.ts',
-    'assay/compose': './src/run/compose/index.ts',
+    'assay/compose': './src/run/catalogue/compose/index.ts',
     'assay/linearizability-checker': './src/checkers/standalone.ts',
     'assay/plugin': './src/systems/plugin/index.ts',
     'assay/systems': './src/systems/index.ts',

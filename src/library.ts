@@ -1,7 +1,7 @@
 import type { RunRecord } from './results/store/run-record.js';
 import { type Catalogue, findSystem, loadCatalogue } from './run/catalogue/catalogue.js';
-import type { RunEnvironment } from './run/environment.js';
-import { executeRun } from './run/execute-run.js';
+import type { RunEnvironment } from './run/context/environment.js';
+import { executeRun } from './run/execution/execute-run.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from './run/plan/defaults.js';
 import { checkFile } from './run/recordings/check-history.js';
 import type { CheckOptions } from './run/recordings/check-options.js';

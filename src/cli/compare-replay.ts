@@ -7,7 +7,7 @@ import { colours } from '../results/report/terminal-colours.js';
 import type { RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Schedule } from '../results/store/schedule.js';
-import { StoredHistory } from '../run/debug/stored-history.js';
+import { StoredHistory } from '../run/diagnosis/debug/stored-history.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { correctedSince } from '../run/record/corrections.js';
 import { firstDifference } from '../run/record/first-difference.js';

@@ -2,7 +2,7 @@ import { readSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { IN_CONTAINER_VARIABLE } from '../backends/docker/relaunch/view.js';
 import { AssayError } from '../core/kernel/errors.js';
-import { isShell, type Terminal } from '../run/debug/exec.js';
+import { isShell, type Terminal } from '../run/diagnosis/debug/exec.js';
 import type { Session } from './session.js';
 
 const STDIN = 0;

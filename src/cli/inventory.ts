@@ -4,7 +4,7 @@ import type { Abilities, System } from '../core/contracts/system.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { ownWorkloadsOf } from '../run/catalogue/catalogue.js';
 import { builtInFiles, isUsersPlugin, type PluginKind } from '../run/catalogue/plugin-files.js';
-import { ROUND_OPTIONS } from '../run/faults/round-options.js';
+import { ROUND_OPTIONS } from '../run/plan/round-options.js';
 import {
   supportedKinds,
   unsupportedFaults,

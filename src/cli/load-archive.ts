@@ -1,7 +1,7 @@
 import { AssayError } from '../core/kernel/errors.js';
 import { isFile, isFolder } from '../core/reading/files.js';
-import { readManifest, showSize } from '../run/archive/manifest.js';
-import { type OpenedArchive, type Opening, openArchive } from '../run/archive/open-archive.js';
+import { readManifest, showSize } from '../run/diagnosis/archive/manifest.js';
+import { type OpenedArchive, type Opening, openArchive } from '../run/diagnosis/archive/open-archive.js';
 import type { Session } from './session.js';
 
 /**

@@ -6,10 +6,10 @@ import { type DoctorFailure, readDoctorFailure } from '../results/store/doctor-f
 import { type ResultsStore, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { isScheduleFile, readScheduleFile, type ScheduledRun } from '../results/store/schedule-file.js';
-import { meansArchive } from '../run/archive/is-archive.js';
-import type { OpenedArchive } from '../run/archive/open-archive.js';
 import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/overridden-plugins.js';
+import { meansArchive } from '../run/diagnosis/archive/is-archive.js';
+import type { OpenedArchive } from '../run/diagnosis/archive/open-archive.js';
 import { withSystemOptions } from '../run/plan/changed-options.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocateOptions } from '../run/record/relocated.js';

@@ -24,7 +24,7 @@ import { byCause } from '../results/verdict/occurrences.js';
 import { countRuns } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
-import { maxRealTimeRuns } from '../run/machine/admission-control.js';
+import { maxRealTimeRuns } from '../run/context/machine/admission-control.js';
 import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';

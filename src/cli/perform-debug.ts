@@ -3,12 +3,17 @@ import { showTime } from '../core/kernel/units.js';
 import { originalOf } from '../core/ports/traitors.js';
 import { colours } from '../results/report/terminal-colours.js';
 import { traitsOf } from '../run/catalogue/catalogue.js';
-import type { DebugTool } from '../run/debug/debug-tool.js';
-import { hasOtherProgram, replayForOutcome } from '../run/debug/outcome.js';
-import { storiesOfSearches } from '../run/debug/printed-story.js';
-import { type OutcomeMoment, resolveMoment, type StopPoint, stopPointWithoutRun } from '../run/debug/stop-point.js';
-import { StoredHistory } from '../run/debug/stored-history.js';
-import { replayTo } from '../run/debug/watched-replay.js';
+import type { DebugTool } from '../run/diagnosis/debug/debug-tool.js';
+import { hasOtherProgram, replayForOutcome } from '../run/diagnosis/debug/outcome.js';
+import { storiesOfSearches } from '../run/diagnosis/debug/printed-story.js';
+import {
+  type OutcomeMoment,
+  resolveMoment,
+  type StopPoint,
+  stopPointWithoutRun,
+} from '../run/diagnosis/debug/stop-point.js';
+import { StoredHistory } from '../run/diagnosis/debug/stored-history.js';
+import { replayTo } from '../run/diagnosis/debug/watched-replay.js';
 import { readFormerHash } from '../run/record/former-hash.js';
 import { systemArguments } from '../run/record/replay-command.js';
 import type { DebugTarget } from './load-replay.js';
@@ -86,7 +91,7 @@ export async function performDebug(loaded: DebugTarget, wanted: Wanted, session:
   try {
     await replayTo(moment, options, [announce, ...(comparing ? [comparing] : []), ...looks], {
       catalogue,
-      perform: examination && (await import('../run/doctor/examine-adapter.js')).repeatExamination,
+      perform: examination && (await import('../run/diagnosis/doctor/examine-adapter.js')).repeatExamination,
       limits: { repeats: (found?.outcome.record ?? same)?.cutOff },
       formerHash: stored && (await readFormerHash(stored.earlier, stored.folder)),
       onProgress: (progress) => void (hasStopped || performance.now() - startedMs < quietMs || view.update(progress)),

@@ -12,7 +12,7 @@ import { type FailureId, nameOf } from '../results/verdict/failure.js';
 import { describeRecurrence } from '../results/verdict/findings.js';
 import { decidingRun } from '../results/verdict/judge.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
-import { AdmissionControl, maxRealTimeRuns } from '../run/machine/admission-control.js';
+import { AdmissionControl, maxRealTimeRuns } from '../run/context/machine/admission-control.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';

@@ -6,11 +6,11 @@ import { execa } from 'execa';
 import { showTime } from '../../src/core/kernel/units.js';
 import { ResultsStore, RunFolder } from '../../src/results/store/results.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { filesTool } from '../../src/run/debug/files/files-tool.js';
-import { parseStopPoint, type StopPoint } from '../../src/run/debug/stop-point.js';
-import { StoredHistory } from '../../src/run/debug/stored-history.js';
-import { replayTo } from '../../src/run/debug/watched-replay.js';
-import { performTrial } from '../../src/run/trial.js';
+import { filesTool } from '../../src/run/diagnosis/debug/files/files-tool.js';
+import { parseStopPoint, type StopPoint } from '../../src/run/diagnosis/debug/stop-point.js';
+import { StoredHistory } from '../../src/run/diagnosis/debug/stored-history.js';
+import { replayTo } from '../../src/run/diagnosis/debug/watched-replay.js';
+import { performTrial } from '../../src/run/execution/trial.js';
 import { etcdRun, NATIVE_GUESTS } from '../support/native-systems.js';
 import { allCpuSeconds } from './cpu-seconds.js';
 

@@ -7,7 +7,7 @@ import { hunt } from '../../src/campaign/strategies/hunt/hunt.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import { describeTally } from '../../src/results/verdict/tally.js';
 import { type Catalogue, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { performTrial } from '../../src/run/trial.js';
+import { performTrial } from '../../src/run/execution/trial.js';
 import { buildRaces, ETCD_NEMESES, etcdRun, NATIVE_GUESTS } from '../support/native-systems.js';
 import { allCpuSeconds } from './cpu-seconds.js';
 

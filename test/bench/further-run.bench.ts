@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { procText } from '../../src/backends/process/tree/process-table.js';
 import { tryOrUndefined } from '../../src/core/kernel/thrown.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../src/run/execution/trial.js';
 import { runOptions } from '../../src/run/plan/defaults.js';
-import { performTrial } from '../../src/run/trial.js';
 import { buildServer, CLASSICS } from './classics/build.js';
 import { cpuSeconds, descendantsOf } from './cpu-seconds.js';
 

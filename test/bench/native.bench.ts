@@ -7,7 +7,7 @@ import { hunt } from '../../src/campaign/strategies/hunt/hunt.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import { describeTally } from '../../src/results/verdict/tally.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { performTrial } from '../../src/run/trial.js';
+import { performTrial } from '../../src/run/execution/trial.js';
 import { compileC } from '../support/linux-guests.js';
 import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS, THREADED_RAFT, THREADED_RAFT_BUGS } from '../support/native-systems.js';
 import { compareSequences } from '../support/sequences.js';

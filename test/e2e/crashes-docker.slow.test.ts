@@ -11,7 +11,7 @@ import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../src/run/execute-run.js';
+import { executeRun } from '../../src/run/execution/execute-run.js';
 import { runOptions } from '../../src/run/plan/defaults.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
 import { containerOf } from '../support/docker.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { examineAdapter } from '../../src/run/doctor/examine-adapter.js';
+import { examineAdapter } from '../../src/run/diagnosis/doctor/examine-adapter.js';
 import type { SetUpContext } from '../../src/systems/plugin/index.js';
 import { removeTheirImages, theirImage } from '../support/named-images.js';
 import { lacksDocker } from '../support/requirements.js';

@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, openSync, writeFileSync, writeSync } from '
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { SdkFolder } from '../../src/backends/process/sdk-folder.js';
-import { SdkReports } from '../../src/run/judge/sdk-reports.js';
+import { SdkReports } from '../../src/run/checks/sdk-reports.js';
 import { temporaryFolder } from '../support/program.js';
 
 const line = (message: string) =>

@@ -7,7 +7,7 @@ import type { RunEvent } from '../../src/core/history/events.js';
 import { applyReasons } from '../../src/results/verdict/apply-reasons.js';
 import { firstFailureOf } from '../../src/results/verdict/failure.js';
 import { setAsideKnownFailures } from '../../src/results/verdict/known-findings.js';
-import { type ClientFailure, ClientFailures, FAILURE_ADVICE } from '../../src/run/client-program/failures.js';
+import { type ClientFailure, ClientFailures, FAILURE_ADVICE } from '../../src/run/load/client-program/failures.js';
 
 /** The check of a program with ten clients that has failed at these times. Each restart takes 100 ms. */
 export function failedClient(kind: ClientFailure['kind'], ...timesUs: number[]): CheckResult {

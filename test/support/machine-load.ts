@@ -1,5 +1,5 @@
 import { beforeEach, vi } from 'vitest';
-import { LivenessLog } from '../../src/run/rest/liveness-log.js';
+import { LivenessLog } from '../../src/run/context/liveness-log.js';
 
 /**
  * For a test file in which the simulator poses as a backend in real time. Its runs would measure how late real timers

@@ -7,11 +7,11 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import type { UsersPlugin } from '../../results/store/users-plugins.js';
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueForRun, storedOptions, usersPluginsOf } from '../../run/catalogue/overridden-plugins.js';
-import { executeRun } from '../../run/execute-run.js';
+import { LONGER_CHECK } from '../../run/context/run-limiter.js';
+import { executeRun } from '../../run/execution/execute-run.js';
 import { readFormerHash } from '../../run/record/former-hash.js';
 import { optionsToRepeat } from '../../run/record/relocated.js';
 import { checkFile } from '../../run/recordings/check-history.js';
-import { LONGER_CHECK } from '../../run/run-limiter.js';
 import type { VerificationFindings } from './findings.js';
 import type { CertifiedRun } from './schema.js';
 

@@ -1,7 +1,7 @@
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
-import { NodeMapping } from '../../run/faults/roles.js';
+import { NodeMapping } from '../../run/context/trackers/roles.js';
 
 /** Gives the run for the try with this number, from 0. */
 export type RunForTry = <Options extends RunOptions>(run: Options, number: number) => Options;

@@ -18,9 +18,9 @@ import {
 import { describeFinding, findingsOf } from '../../results/verdict/findings.js';
 import { alsoCountedAs } from '../../results/verdict/related-failure.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
+import { performTrial, type TrialEnvironment } from '../../run/execution/trial.js';
 import { RunEvents } from '../../run/record/run-events.js';
 import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
-import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { type AwaitedLocation, awaitedLocations } from './moved-locations.js';
 import { compareEvents, type PrecedingFault, storedFaultSteps } from './triggering-situation.js';
 import { whyUnchecked } from './unchecked.js';

@@ -5,8 +5,8 @@ import { isConcurrentRealTime, runsServers } from '../../core/contracts/traits.j
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { type Catalogue, findPlugin, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
+import { isLasting } from '../../run/catalogue/combined/lasting.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
-import { isLasting } from '../../run/combined/lasting.js';
 import { hasThreads } from '../../run/plan/unsupported-faults.js';
 import {
   type DrawRanges,

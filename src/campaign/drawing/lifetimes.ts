@@ -1,6 +1,6 @@
 import type { Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
-import { lifeOf } from '../../run/combined/lasting.js';
+import { lifeOf } from '../../run/catalogue/combined/lasting.js';
 import { drawLogUniform, formatMs } from './option-space.js';
 
 /** The life of a lease, in elections. An episode takes two to four. A watch need not expire, and so gets the longest life. */

@@ -15,7 +15,7 @@ import { verdictForCi } from '../../results/verdict/known.js';
 import { neverTakenInAll } from '../../results/verdict/never-taken.js';
 import { hasUnacceptedBug } from '../../results/verdict/with-bugs.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
-import { AdmissionControl, HEADROOM_POLL_MS } from '../../run/machine/admission-control.js';
+import { AdmissionControl, HEADROOM_POLL_MS } from '../../run/context/machine/admission-control.js';
 import type { Progress } from '../../run/record/progress.js';
 import { addRunToBuild } from '../certificate/one-build.js';
 import { DeterminismSampler } from '../runs/determinism-sampler.js';

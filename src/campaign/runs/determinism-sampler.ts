@@ -1,6 +1,6 @@
 import { countEpisodes, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
-import { LONGER_CHECK, type RunLimits } from '../../run/run-limiter.js';
+import { LONGER_CHECK, type RunLimits } from '../../run/context/run-limiter.js';
 import type { TimeBudget } from './time-budget.js';
 
 // When a campaign performs a run more than once:

@@ -2,7 +2,7 @@ import { messageOf } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type FailureId, nameOf } from '../../results/verdict/failure.js';
-import type { AdmissionControl } from '../../run/machine/admission-control.js';
+import type { AdmissionControl } from '../../run/context/machine/admission-control.js';
 import { givenOptionsOf } from '../changed/given-options.js';
 import type { ShrinkSettings } from '../shrink/shrink-failure.js';
 import type { CampaignEnvironment } from './environment.js';

@@ -3,8 +3,8 @@ import { count } from '../../core/kernel/count.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictSentences } from '../../results/verdict/findings.js';
 import { UNTESTED_SIZE } from '../../results/words/describe-sizes.js';
-import type { RunEnvironment } from '../../run/environment.js';
-import { performTrial } from '../../run/trial.js';
+import type { RunEnvironment } from '../../run/context/environment.js';
+import { performTrial } from '../../run/execution/trial.js';
 import type { RunRequest } from './run-request.js';
 import { type RunSummary, summaryOfUnstarted } from './run-summary.js';
 

@@ -16,10 +16,10 @@ import {
 } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { STUCK_RULE } from '../../results/verdict/slow-service.js';
-import type { InvokedOperation } from '../../run/environment.js';
+import type { InvokedOperation } from '../../run/context/environment.js';
+import { performTrial, type TrialEnvironment } from '../../run/execution/trial.js';
 import { revisionOfStored } from '../../run/record/corrections.js';
 import { optionsToRepeat, relocateOptions, withDefaultsOf } from '../../run/record/relocated.js';
-import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { SignsObserver } from '../unusual/observer.js';
 import { type InvolvedInViolation, ScheduleRecorder } from './schedule-recorder.js';
 import { type SimplifiableOperation, simplifiableOperations } from './simplifiable.js';

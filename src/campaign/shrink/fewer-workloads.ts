@@ -1,7 +1,7 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Schedule, ScheduledOperation } from '../../results/store/schedule.js';
 import { combineWorkloads, workloadNamesOf, workloadsOf } from '../../results/store/workload-choice.js';
-import { KeySpace, keyPrefixOf } from '../../run/combined/key-space.js';
+import { KeySpace, keyPrefixOf } from '../../run/catalogue/combined/key-space.js';
 import type { Simplification } from './shrinker.js';
 
 /** Into how many groups the workloads are split, of which each candidate drops one. */

@@ -8,10 +8,10 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { FailureId } from '../../results/verdict/failure.js';
 import { findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
-import { damagesFiles } from '../../run/faults/file-damage.js';
+import { performTrial, type TrialEnvironment } from '../../run/execution/trial.js';
+import { damagesFiles } from '../../run/plan/file-damage.js';
 import { NO_FILES_REASON } from '../../run/plan/plan-file-operation.js';
 import { hasThreads, NO_FUNCTIONS_REASON, NO_THREADS_REASON } from '../../run/plan/unsupported-faults.js';
-import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 
 /**

@@ -12,8 +12,8 @@ import { Storyteller } from '../../results/story/storyteller.js';
 import { type FailureId, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { verdictSentences } from '../../results/verdict/findings.js';
 import { findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
+import { userSpecificationOf } from '../../run/catalogue/own-steps.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
-import { userSpecificationOf } from '../../run/judge/own-steps.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
 import {
   rerunAndStore,

@@ -10,7 +10,7 @@ import { type FailureId, sameFailure } from '../../results/verdict/failure.js';
 import { describeRelated } from '../../results/verdict/related-failure.js';
 import { STUCK_RULE } from '../../results/verdict/slow-service.js';
 import { type Catalogue, findPlugin, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
-import { divergenceOf } from '../../run/judge/determinism.js';
+import { divergenceOf } from '../../run/execution/determinism.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { attemptToReproduce, type FailingRun } from './attempt.js';

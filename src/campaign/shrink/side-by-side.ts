@@ -2,7 +2,7 @@ import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { FailureId } from '../../results/verdict/failure.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
-import type { AdmissionControl } from '../../run/machine/admission-control.js';
+import type { AdmissionControl } from '../../run/context/machine/admission-control.js';
 import type { AttemptThreads } from './attempt.js';
 import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
 

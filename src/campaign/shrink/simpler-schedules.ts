@@ -4,7 +4,7 @@ import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import { faultOnOtherNodes } from '../../run/faults/roles.js';
+import { faultOnOtherNodes } from '../../run/context/trackers/roles.js';
 import { milderVariantsOf } from './milder-faults.js';
 import type { Simplification } from './shrinker.js';
 

@@ -1,5 +1,5 @@
 import type { Micros } from '../../core/kernel/units.js';
-import type { InvokedOperation } from '../../run/environment.js';
+import type { InvokedOperation } from '../../run/context/environment.js';
 
 /** An operation of a failing run for which its workload offers simpler ones. */
 export interface SimplifiableOperation {

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { DebugTool } from '../../run/debug/debug-tool.js';
-import type { NonLinuxHint } from '../../run/debug/non-linux-nodes.js';
-import { type OutcomeMoment, parseStopPoint, type StopPoint } from '../../run/debug/stop-point.js';
+import type { DebugTool } from '../../run/diagnosis/debug/debug-tool.js';
+import type { NonLinuxHint } from '../../run/diagnosis/debug/non-linux-nodes.js';
+import { type OutcomeMoment, parseStopPoint, type StopPoint } from '../../run/diagnosis/debug/stop-point.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { secretsFlag } from '../flags/secrets-flags.js';
@@ -85,7 +85,7 @@ export function addDebugCommand(program: Command, session: Session): void {
       const { folder } = session;
       const loaded = await loadDebugTarget(run, new ResultsStore(flags.results), session, own);
       requireReplayable(loaded);
-      const { nonLinuxNodesOf } = await import('../../run/debug/non-linux-nodes.js');
+      const { nonLinuxNodesOf } = await import('../../run/diagnosis/debug/non-linux-nodes.js');
       const others = nonLinuxNodesOf({ ...loaded, run });
       if (others) refuseLinuxFlags(flags, asked.kind === 'function', others);
       const looks = await looksOf(folder === session.folder ? flags : writingFrom(folder, flags), command, session);
@@ -93,13 +93,13 @@ export function addDebugCommand(program: Command, session: Session): void {
         looks.push(await stacksOf(flags, (line) => session.print(line), others), debugFlagHints(session));
       const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
       if (flags.inspect) {
-        const { InspectorTool } = await import('../../run/debug/inspector/inspector-tool.js');
+        const { InspectorTool } = await import('../../run/diagnosis/debug/inspector/inspector-tool.js');
         const patienceMs = process.stdin.isTTY ? Number.POSITIVE_INFINITY : UNATTENDED_MS;
         const { node, port } = flags;
         looks.push(new InspectorTool({ node, port, patienceMs, streamHash }, (line) => session.print(line)));
       }
       if (flags.gdb !== undefined) {
-        const { GdbTool } = await import('../../run/debug/gdb.js');
+        const { GdbTool } = await import('../../run/diagnosis/debug/gdb.js');
         looks.push(new GdbTool({ target: flags.gdb, port: flags.port, args: command, streamHash }, session));
       }
       // With --exec, stdout belongs to the user's command.
@@ -170,17 +170,19 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
   const looks: DebugTool[] = [];
   const print = (line: string): void => (flags.exec === undefined ? session.print(line) : session.note(line));
   if (flags.pcap !== undefined)
-    looks.push((await import('../../run/debug/packets/capture-tool.js')).packetCaptureTool(flags.pcap, print));
+    looks.push(
+      (await import('../../run/diagnosis/debug/packets/capture-tool.js')).packetCaptureTool(flags.pcap, print),
+    );
   if (flags.files !== undefined)
-    looks.push((await import('../../run/debug/files/files-tool.js')).filesTool(flags.files, print));
+    looks.push((await import('../../run/diagnosis/debug/files/files-tool.js')).filesTool(flags.files, print));
   if (flags.core !== undefined) {
-    const { coreDumpTool } = await import('../../run/debug/core-dump-tool.js');
+    const { coreDumpTool } = await import('../../run/diagnosis/debug/core-dump-tool.js');
     looks.push(coreDumpTool(flags.core === true ? '.' : flags.core, flags.node, print));
   }
   if (flags.stacks || flags.allStacks) looks.push(await stacksOf(flags, print));
   if (flags.exec !== undefined) {
     const [{ execTool }, { execTerminal }] = await Promise.all([
-      import('../../run/debug/exec.js'),
+      import('../../run/diagnosis/debug/exec.js'),
       import('../exec-terminal.js'),
     ]);
     looks.push(execTool(flags.exec, command, execTerminal(command, session)));
@@ -189,7 +191,7 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
 }
 
 async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: NonLinuxHint): Promise<DebugTool> {
-  const { stacksTool } = await import('../../run/debug/stacks-tool.js');
+  const { stacksTool } = await import('../../run/diagnosis/debug/stacks-tool.js');
   const { node, allStacks: all = false } = flags;
   const mayDump = flags.gdb === undefined && flags.exec === undefined;
   return stacksTool({ node, all, others, mayDump }, print);

@@ -9,7 +9,7 @@ import { count } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { StepReport } from '../../run/doctor/step.js';
+import type { StepReport } from '../../run/diagnosis/doctor/step.js';
 import { describeContainer } from '../container/in-container.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { nodesFlag, recoveryFlag, startTimeoutFlag } from '../flags/load-flags.js';
@@ -80,7 +80,7 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
     import('../load-plugins.js'),
     import('../../run/catalogue/catalogue.js'),
     import('../flags/system-flags.js'),
-    import('../../run/doctor/examine-adapter.js'),
+    import('../../run/diagnosis/doctor/examine-adapter.js'),
     import('../../run/record/replay-command.js'),
   ]);
   const catalogue = await loadPlugins(session);

@@ -8,7 +8,7 @@ import { BACKEND_NAMES, type BackendTraits } from '../../core/contracts/traits.j
 import { count } from '../../core/kernel/count.js';
 import { findPlugin, requireCampaignPlugins, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
-import { maxRealTimeRuns } from '../../run/machine/admission-control.js';
+import { maxRealTimeRuns } from '../../run/context/machine/admission-control.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { bugsFlag, workloadsFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';

@@ -9,9 +9,9 @@ import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type FailureId, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
 import { type Catalogue, findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
+import { LONGER_CHECK } from '../../run/context/run-limiter.js';
+import { performTrial } from '../../run/execution/trial.js';
 import { systemArguments } from '../../run/record/replay-command.js';
-import { LONGER_CHECK } from '../../run/run-limiter.js';
-import { performTrial } from '../../run/trial.js';
 import { compareReplay, formerHashOf, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../compare-replay.js';
 import { concludeReplay } from '../conclude-replay.js';
 import { confirmFixFlag, knownFailuresFlag } from '../flags/campaign-flags.js';
@@ -106,7 +106,7 @@ export function addReplayCommand(program: Command, session: Session): void {
         loaded.options.schedule?.shows ?? (loaded.kind === 'run' ? firstFailureOf(loaded.earlier) : undefined);
       const { pack } = flags;
       if (pack !== undefined)
-        (await import('../../run/archive/pack.js')).requirePackable(loaded.options, pack, loaded.catalogue);
+        (await import('../../run/diagnosis/archive/pack.js')).requirePackable(loaded.options, pack, loaded.catalogue);
       if (await replayedOften(loaded, failure, flags, store, session)) return;
       const shown = await replayOnce(loaded, failure, flags, store, session);
       if (pack !== undefined)

@@ -39,7 +39,7 @@ import { describeRecurrence, findingsOf } from '../../results/verdict/findings.j
 import { isOnlySlow } from '../../results/verdict/slow-service.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueForRun } from '../../run/catalogue/overridden-plugins.js';
-import { AdmissionControl, maxRealTimeRuns } from '../../run/machine/admission-control.js';
+import { AdmissionControl, maxRealTimeRuns } from '../../run/context/machine/admission-control.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';

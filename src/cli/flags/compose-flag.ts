@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { System } from '../../core/contracts/system.js';
+import { describeMachines } from '../../run/catalogue/compose/cluster.js';
+import { namedFiles } from '../../run/catalogue/compose/named-files.js';
+import { type ComposeSetup, readSetup, runnableSetup } from '../../run/catalogue/compose/setup.js';
 import { fileOf, isBuiltInFile } from '../../run/catalogue/plugin-files.js';
-import { describeMachines } from '../../run/compose/cluster.js';
-import { namedFiles } from '../../run/compose/named-files.js';
-import { type ComposeSetup, readSetup, runnableSetup } from '../../run/compose/setup.js';
 import type { Session } from '../session.js';
 
 const SYSTEM = 'compose';

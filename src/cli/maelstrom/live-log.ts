@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
-import type { RunEnvironment } from '../../run/environment.js';
+import type { RunEnvironment } from '../../run/context/environment.js';
 import { JOURNAL_FILE } from '../../systems/maelstrom/journal.js';
 import type { TestFlags } from './test-flags.js';
 

@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { colours } from '../../results/report/terminal-colours.js';
-import type { StepReport } from '../../run/doctor/step.js';
+import type { StepReport } from '../../run/diagnosis/doctor/step.js';
 import { debugLine } from './run-commands.js';
 
 const COLOURS = {

@@ -1,6 +1,11 @@
 import { showTime } from '../../core/kernel/units.js';
 import { colours } from '../../results/report/terminal-colours.js';
-import { type DebugTool, isJavaScript, linuxProcessOf, type StoppedReplay } from '../../run/debug/debug-tool.js';
+import {
+  type DebugTool,
+  isJavaScript,
+  linuxProcessOf,
+  type StoppedReplay,
+} from '../../run/diagnosis/debug/debug-tool.js';
 import type { Session } from '../session.js';
 
 /** Says where a replay has stopped, and why. */

@@ -1,16 +1,16 @@
 import { basename } from 'node:path';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { NamedImage } from '../../core/contracts/system.js';
-import { type ServiceContainer, startTimeoutOf } from '../../run/compose/members.js';
+import { type ServiceContainer, startTimeoutOf } from '../../run/catalogue/compose/members.js';
 import {
   clientPortOf,
   healthRequestOf,
   peerPortsOf,
   portsBetween,
   statedClientPortOf,
-} from '../../run/compose/ports.js';
-import type { ComposeSetup } from '../../run/compose/setup.js';
-import type { ComposeMachine } from '../../run/compose/start-and-volumes.js';
+} from '../../run/catalogue/compose/ports.js';
+import type { ComposeSetup } from '../../run/catalogue/compose/setup.js';
+import type { ComposeMachine } from '../../run/catalogue/compose/start-and-volumes.js';
 import { BYZANTINE_IMPORTS, byzantineFields, LEAST_NODES } from './byzantine-templates.js';
 import { ComposeReferences } from './compose-references.js';
 import { type KnownServer, knownServer, portIn } from './known-servers.js';

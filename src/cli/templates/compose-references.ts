@@ -1,7 +1,7 @@
 import { mapSettings, secretsIn } from '../../core/secrets/find-secrets.js';
-import type { ComposeSettings } from '../../run/compose/index.js';
-import type { Project } from '../../run/compose/project.js';
-import { shellWords } from '../../run/compose/shell-words.js';
+import type { ComposeSettings } from '../../run/catalogue/compose/index.js';
+import type { Project } from '../../run/catalogue/compose/project.js';
+import { shellWords } from '../../run/catalogue/compose/shell-words.js';
 import { literal, quoted, RawSource, urlFrom } from './literals.js';
 
 /** Decides which values of a compose file an adapter may copy. For the others, it calls `assay/compose`. */

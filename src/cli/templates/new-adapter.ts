@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join, relative, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { describeMachines } from '../../run/compose/cluster.js';
-import { namedFiles } from '../../run/compose/named-files.js';
-import { readSetup } from '../../run/compose/setup.js';
+import { describeMachines } from '../../run/catalogue/compose/cluster.js';
+import { namedFiles } from '../../run/catalogue/compose/named-files.js';
+import { readSetup } from '../../run/catalogue/compose/setup.js';
 import { composeAdapterSource, guestAdapterSource } from './adapter-templates.js';
 import { LEAST_NODES } from './byzantine-templates.js';
 import { TODO } from './literals.js';

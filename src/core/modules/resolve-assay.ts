@@ -24,7 +24,7 @@ export function resolveAssayImports(): void {
     assay: url('../../index.js'),
     'assay/plugin': url('../../systems/plugin/index.js'),
     'assay/systems': url('../../systems/index.js'),
-    'assay/compose': url('../../run/compose/index.js'),
+    'assay/compose': url('../../run/catalogue/compose/index.js'),
     'assay/spec': url('../../conformance/spec/index.js'),
     'assay/linearizability-checker': url('../../checkers/standalone.js'),
   };

@@ -20,10 +20,10 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { workloadNamesOf } from '../../results/store/workload-choice.js';
-import { combinedWorkload } from '../combined/combined-workload.js';
-import { requireSharing } from '../combined/sharing.js';
-import { testCommands } from '../commands/workload.js';
 import { givenBin } from './bin-option.js';
+import { combinedWorkload } from './combined/combined-workload.js';
+import { requireSharing } from './combined/sharing.js';
+import { testCommands } from './commands-workload.js';
 import { parseOptions } from './parse-options.js';
 import {
   builtInFiles,

@@ -38,7 +38,7 @@ const OWN_FOLDERS: Readonly<Record<PluginKind, string>> = {
 };
 
 /** The one built-in system that reads files, which nothing in `src/systems` may. */
-const COMPOSE_FILE = fileURLToPath(new URL(`../compose/compose${extname(import.meta.url)}`, import.meta.url));
+const COMPOSE_FILE = fileURLToPath(new URL(`./compose/compose${extname(import.meta.url)}`, import.meta.url));
 
 const listed: Partial<Record<PluginKind, ReadonlyMap<string, string>>> = {};
 

@@ -23,13 +23,13 @@ import {
   shortName,
 } from '../../core/ports/functions.js';
 import type { AvoidedPlaces } from '../../core/ports/places.js';
+import type { FileOperationWatch, FileWait } from '../context/trackers/file-operations.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
-import type { FileOperationWatch, FileWait } from './file-operations.js';
+import { isAwaitedEvent } from '../plan/round-options.js';
 import { LeastTriedChooser } from './least-tried.js';
 import { OwnCodeSweep } from './own-code-sweep.js';
 import { WeightedPlaceSampler } from './place-sampler.js';
-import { isAwaitedEvent } from './round-options.js';
 
 /**
  * The two ways in which `at=any` waits: for how many places at once, and for how long. A busy place would always come

@@ -2,7 +2,7 @@ import type { Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { AwaitedEvent } from './round-options.js';
+import type { AwaitedEvent } from '../plan/round-options.js';
 
 interface EventContext {
   readonly clock: Clock;

@@ -2,12 +2,12 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { isCodeSweep } from '../../core/ports/functions.js';
-import type { DataLossCheck } from '../audit/audit.js';
 import type { EpisodeLoad } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
 import { isAuditNemesis, type PlannedNemesis } from '../plan/plan-nemesis.js';
+import { LONGEST_ROUND_MS } from '../plan/round-options.js';
 import { FILE_WAIT_MS } from './aim.js';
-import { LONGEST_ROUND_MS } from './round-options.js';
+import type { DataLossCheck } from './audit/audit.js';
 
 interface EpisodesContext {
   readonly clock: Clock;

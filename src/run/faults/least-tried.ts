@@ -2,7 +2,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { AT_START_SUFFIX } from '../../core/ports/file-operations.js';
 import type { PausedEntry } from '../../core/ports/functions.js';
-import type { FileOperationWatch, FileWait } from './file-operations.js';
+import type { FileOperationWatch, FileWait } from '../context/trackers/file-operations.js';
 
 /** An operation is routine if the nodes have made it so many `times`, and this `share` as often as their most frequent one. */
 const ROUTINE = { times: 10, share: 0.25 } as const;

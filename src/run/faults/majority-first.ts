@@ -6,10 +6,10 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, linksBetween, nodesMostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import type { ActiveFault, FaultInjector } from '../cluster/fault-injector.js';
 import type { ClientLoad } from '../load/client-load.js';
+import { stageOf } from '../plan/change-stages.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
-import { stageOf } from './change-stages.js';
-import type { ActiveFault, FaultInjector } from './fault-injector.js';
 
 /** The nemesis name of the cut that keeps the minority out. */
 const NAME = 'majority-first';

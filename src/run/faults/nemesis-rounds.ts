@@ -9,15 +9,15 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesMostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
+import type { ActiveFault, FaultInjector } from '../cluster/fault-injector.js';
+import { type CueSource, type CueWaiter, REJOIN_CUE_COUNT } from '../context/trackers/cues.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import { type PlannedNemesis, pausesAtFunctions } from '../plan/plan-nemesis.js';
+import type { Cue } from '../plan/round-options.js';
+import { drawDurationMs, isAwaitedEvent } from '../plan/round-options.js';
 import type { EntryWaiter } from './aim.js';
 import type { EventWaiter } from './awaited-events.js';
-import { type CueSource, type CueWaiter, REJOIN_CUE_COUNT } from './cues.js';
-import type { ActiveFault, FaultInjector } from './fault-injector.js';
 import type { MajorityFirstHealer } from './majority-first.js';
-import type { Cue } from './round-options.js';
-import { drawDurationMs, isAwaitedEvent } from './round-options.js';
 import { nodesReachingTwins, type TwinClientGate } from './twin-client-gate.js';
 
 interface RoundsContext {

@@ -6,10 +6,10 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { FunctionTracer, PausedEntry } from '../../core/ports/functions.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
+import type { FaultInjector } from '../cluster/fault-injector.js';
+import type { FileOperationWatch } from '../context/trackers/file-operations.js';
+import { NodeMapping } from '../context/trackers/roles.js';
 import { findFunctions, requireFunctions } from './aim.js';
-import type { FaultInjector } from './fault-injector.js';
-import type { FileOperationWatch } from './file-operations.js';
-import { NodeMapping } from './roles.js';
 import type { ScheduleWatch } from './schedule-watch.js';
 
 /** How often a fault checks whether an earlier fault has released its nodes. */

@@ -11,12 +11,12 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import type { PausedEntry } from '../../core/ports/functions.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
-import type { SurvivingLeader } from '../audit/successors.js';
+import type { FaultInjector } from '../cluster/fault-injector.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
-import type { ScriptPlayer } from '../steps/player.js';
 import { type EntryWaiter, FILE_WAIT_MS } from './aim.js';
-import type { FaultInjector } from './fault-injector.js';
+import type { SurvivingLeader } from './audit/successors.js';
 import { drawEpisode, faultDurationMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
+import type { ScriptPlayer } from './steps/player.js';
 
 interface ScenarioContext {
   readonly clock: Clock;

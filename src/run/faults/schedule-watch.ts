@@ -8,9 +8,9 @@ import { lossToRepeat } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { AnchorEvent, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { findingOf } from '../../results/verdict/failure.js';
+import type { NodeMapping } from '../context/trackers/roles.js';
 import { RunEvents } from '../record/run-events.js';
 import { AnchorEvents } from './anchor-events.js';
-import type { NodeMapping } from './roles.js';
 
 interface Strike {
   readonly timeUs: Micros;

@@ -1,7 +1,7 @@
 import { runHas } from '../../core/contracts/revisions.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import type { Testbed } from '../testbed.js';
+import type { Testbed } from '../cluster/testbed.js';
 
 const POLL_US = usFromMs(50);
 

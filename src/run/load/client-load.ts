@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
-import type { CombinedRun } from '../combined/combined-run.js';
+import type { CombinedRun } from '../catalogue/combined/combined-run.js';
 import type { Recorder } from '../record/recorder.js';
 import type { OutageThrottle } from './outage-throttle.js';
 import { type TargetedOperation, targetedAtNode } from './targeted-operation.js';

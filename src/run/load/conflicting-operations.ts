@@ -7,7 +7,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
-import type { CueWaiter } from '../faults/cues.js';
+import type { CueWaiter } from '../context/trackers/cues.js';
 import type { ClientLoad } from './client-load.js';
 import { type TargetedOperation, updateForNode } from './targeted-operation.js';
 

@@ -2,7 +2,7 @@ import { onlyReads } from '../../core/history/only-reads.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { Lasting } from '../combined/lasting.js';
+import type { Lasting } from '../catalogue/combined/lasting.js';
 import { ADDITIONS, type Addition, isAddition, type LoadAddition } from '../plan/load-additions.js';
 import type { ClientLoad, LoadRestriction } from './client-load.js';
 import type { ReadProbes } from './read-probes.js';

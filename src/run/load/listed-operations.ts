@@ -1,8 +1,8 @@
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import type { Operation } from '../../core/history/events.js';
 import type { Schedule } from '../../results/store/schedule.js';
-import { CombinedRun } from '../combined/combined-run.js';
-import type { NodeMapping } from '../faults/roles.js';
+import { CombinedRun } from '../catalogue/combined/combined-run.js';
+import type { NodeMapping } from '../context/trackers/roles.js';
 import { targetedAtNode } from './targeted-operation.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Lasting } from '../combined/lasting.js';
+import type { Lasting } from '../catalogue/combined/lasting.js';
 
 export interface Addition {
   /** Each workload that keeps these open gets the operations. Default: the run's workloads take turns. */

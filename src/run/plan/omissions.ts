@@ -4,7 +4,7 @@ import { untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { describePlace } from '../../core/ports/places.js';
 import { optionsOfPart } from '../../results/store/workload-choice.js';
-import { partsOf } from '../combined/combined-workload.js';
+import { partsOf } from '../catalogue/combined/combined-workload.js';
 import { isAuditNemesis, type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
 

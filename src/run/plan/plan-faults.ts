@@ -5,7 +5,7 @@ import type { Abilities, System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findPlugin, traitsOf } from '../catalogue/catalogue.js';
-import { requireStage, stageOf } from '../faults/change-stages.js';
+import { requireStage, stageOf } from './change-stages.js';
 import { type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { requirePlayable, scheduledFaults } from './plan-schedule.js';
 

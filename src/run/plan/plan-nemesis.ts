@@ -16,13 +16,13 @@ import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js'
 import { isCodeSweep } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
-import { requireStage } from '../faults/change-stages.js';
-import { noFileDamageError } from '../faults/file-damage.js';
-import { type Cue, DISK_CUES, isAwaitedEvent, ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
-import { PEER_CUE_TYPES } from '../faults/typed-cues.js';
+import { requireStage } from './change-stages.js';
+import { noFileDamageError } from './file-damage.js';
 import { isAddition } from './load-additions.js';
 import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
+import { type Cue, DISK_CUES, isAwaitedEvent, ROUND_OPTIONS, type RoundOptions } from './round-options.js';
+import { PEER_CUE_TYPES } from './typed-cues.js';
 import {
   abilitiesForSize,
   defaultAbilities,

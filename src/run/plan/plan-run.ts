@@ -20,11 +20,11 @@ import {
   pluginNamesOf,
   traitsOf,
 } from '../catalogue/catalogue.js';
+import { partsOf } from '../catalogue/combined/combined-workload.js';
 import { usersPluginsAmong } from '../catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
 import { fileOf, isBuiltInFile, systemWithOptions } from '../catalogue/plugin-files.js';
-import { partsOf } from '../combined/combined-workload.js';
-import { requireFitForCommands } from '../commands/refusals.js';
+import { requireFitForCommands } from './command-refusals.js';
 import { mostFaultyFor } from './most-faulty.js';
 import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
 import { commonOffers } from './offers.js';

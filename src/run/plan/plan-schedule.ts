@@ -9,8 +9,8 @@ import { canSteer, isSteered, NO_STEERING_REASON } from '../../core/ports/steeri
 import { COPIES } from '../../core/ports/traitors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
-import { requireFitForCompanions } from '../faults/companion-faults.js';
-import { damagesFiles, noFileDamageError } from '../faults/file-damage.js';
+import { requireFitForCompanions } from './companion-faults.js';
+import { damagesFiles, noFileDamageError } from './file-damage.js';
 import { requireFileOperation } from './plan-file-operation.js';
 import { type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import { hasOnlyCopies, hasThreads, NO_FUNCTIONS_REASON, NO_THREADS_REASON } from './unsupported-faults.js';

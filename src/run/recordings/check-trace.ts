@@ -10,7 +10,7 @@ import { fileOfRun, HISTORY_FILE, recordedFile, TRACE_FILE } from '../../core/re
 import { readFaults } from '../../results/store/event-reader.js';
 import { type Catalogue, findPlugin } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { completeReads } from '../plugin-results.js';
+import { completeReads } from '../catalogue/plugin-results.js';
 import { checkOwnTrace } from './check-own-trace.js';
 import { checkTraceFiles } from './check-trace-files.js';
 import { type CheckedTrace, checkTraceSteps, requireNodeLimit } from './check-trace-steps.js';

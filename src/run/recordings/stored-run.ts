@@ -12,8 +12,8 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, traitsOf } from '../catalogue/catalogue.js';
 import { catalogueForJudging } from '../catalogue/overridden-plugins.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { changesIn } from '../faults/changed-members.js';
-import { completeReads } from '../plugin-results.js';
+import { completeReads } from '../catalogue/plugin-results.js';
+import { changesIn } from '../context/trackers/changed-members.js';
 
 /** A stored run with the plugins that it had, to be judged again. */
 export interface StoredRun {

@@ -4,8 +4,8 @@ import { AssayError } from '../../../src/core/kernel/errors.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { findingsOf, verdictSentences } from '../../../src/results/verdict/findings.js';
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
 import type { Kill } from './hunter.js';
 import type { Server } from './rows.js';
 

@@ -5,7 +5,7 @@ import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { findPlugin } from '../../../src/run/catalogue/catalogue.js';
-import { createWorkloadAndCheckers } from '../../../src/run/judge/run-checkers.js';
+import { createWorkloadAndCheckers } from '../../../src/run/checks/run-checkers.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../support/coordination/simulated-run.js';

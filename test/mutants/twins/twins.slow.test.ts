@@ -3,8 +3,8 @@ import { PBFT_MUTANTS } from '../../../src/consensus/mutants/pbft.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
 import { CANDIDATES, NEED_LIES } from './bugs.js';
 
 const catalogue = await loadCatalogue('test/guests/pbft');

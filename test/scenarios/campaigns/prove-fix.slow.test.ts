@@ -3,7 +3,7 @@ import { createCampaign, writeCampaign } from '../../../src/campaign/loop/campai
 import { summaryOfRun } from '../../../src/campaign/runs/run-summary.js';
 import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';

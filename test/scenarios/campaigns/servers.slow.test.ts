@@ -11,7 +11,7 @@ import { hasTrait } from '../../../src/core/ports/fault-kinds.js';
 import { calibrationText } from '../../../src/results/store/calibration.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { type FaultSpan, spansOf } from '../../support/fault-spans.js';

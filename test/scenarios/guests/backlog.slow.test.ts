@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { PowerDamage } from '../../../src/core/ports/faults.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
 import { writeProgram } from '../../unit/guests/javascript/run-script.js';
 
 const catalogue = await loadCatalogue('.');

@@ -8,8 +8,8 @@ import { HISTORY_FILE, recordedFile } from '../../../src/core/reading/recorded-f
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { examineAdapter } from '../../../src/run/diagnosis/doctor/examine-adapter.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';
 import type { CheckedHistory } from '../../../src/run/recordings/checked-history.js';
 import races from '../../guests/native/systems/races.js';

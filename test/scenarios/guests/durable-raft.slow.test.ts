@@ -6,7 +6,7 @@ import { shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
 import { countDiskLosses } from '../../../src/campaign/shrink/size.js';
 import { readScheduleFile, type ScheduledRun } from '../../../src/results/store/schedule-file.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { performTrial } from '../../../src/run/trial.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { DURABLE_RAFT, DURABLE_RAFT_BUGS } from '../../support/durable-raft.js';
 
 const catalogue = await loadCatalogue('.');

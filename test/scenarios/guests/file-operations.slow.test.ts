@@ -17,9 +17,9 @@ import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { countTriggers } from '../../../src/results/verdict/triggers.js';
 import { describeLimits } from '../../../src/results/words/describe-limits.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { omissionsOf } from '../../../src/run/plan/omissions.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
-import { performTrial } from '../../../src/run/trial.js';
 import { CRASH_POINTS } from '../../../src/scenarios/crash-points.js';
 
 const all = await loadCatalogue(undefined);

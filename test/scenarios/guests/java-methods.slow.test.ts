@@ -29,7 +29,7 @@ import { renderLcov } from '../../../src/results/report/lcov.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { performTrial } from '../../../src/run/trial.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { buildFolder, lacksSupervisor, lacksTool, takeLog } from '../../support/native.js';
 import { NATIVE_GUESTS } from '../../support/native-systems.js';
 import { lacksPackages } from '../../support/requirements.js';

@@ -7,9 +7,9 @@ import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder
 import type { FunctionTracer } from '../../../src/core/ports/functions.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { withDeterminismCheck } from '../../../src/run/judge/determinism.js';
+import { withDeterminismCheck } from '../../../src/run/execution/determinism.js';
+import { performTrial, type RepeatExecution } from '../../../src/run/execution/trial.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
-import { performTrial, type RepeatExecution } from '../../../src/run/trial.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { buildFolder, lacksSupervisor } from '../../support/native.js';
 import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS, THREADED_RAFT } from '../../support/native-systems.js';

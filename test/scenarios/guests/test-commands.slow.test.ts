@@ -22,7 +22,7 @@ import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { describeHuntCoverage } from '../../../src/results/words/describe-hunt-coverage.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
+import { examineAdapter } from '../../../src/run/diagnosis/doctor/examine-adapter.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { performTrial } from '../../../src/run/trial.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { lacksRaftLibraries } from '../../support/libraries.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };

@@ -7,9 +7,9 @@ import { type Clock, sleep } from '../../../src/core/ports/clock.js';
 import { run } from '../../../src/library.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { unknownReasonOf } from '../../../src/results/verdict/unknown-reason.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
-import { performTrial } from '../../../src/run/trial.js';
 import { inMemory } from '../../support/campaign-runs.js';
 import { checkOf, only, runOf, undeclared } from './runs.js';
 

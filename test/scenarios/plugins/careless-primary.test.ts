@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import carelessPrimary from './careless-primary.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { quorumUnder } from '../../../src/checkers/liveness/quorum.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { run } from '../../../src/library.js';
-import { rejectCompanionFaults } from '../../../src/run/faults/companion-faults.js';
+import { rejectCompanionFaults } from '../../../src/run/plan/companion-faults.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { catalogueOf, SINGLE } from '../../support/short-adapters.js';
 

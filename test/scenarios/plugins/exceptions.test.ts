@@ -6,7 +6,7 @@ import type { AssayError } from '../../../src/core/kernel/errors.js';
 import { check, run } from '../../../src/library.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
-import type { RunEnvironment } from '../../../src/run/environment.js';
+import type { RunEnvironment } from '../../../src/run/context/environment.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 // Uncatchable errors are tested in `test/e2e/plugins.test.ts`, because here they would also reach the test runner.

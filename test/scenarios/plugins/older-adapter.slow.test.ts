@@ -8,7 +8,7 @@ import type { NodeId } from '../../../src/core/kernel/ids.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { STATUS_ONLY_NOTE } from '../../../src/results/verdict/status-alone.js';
 import { type Catalogue, findPlugin, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 

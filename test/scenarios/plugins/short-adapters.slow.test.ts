@@ -9,7 +9,7 @@ import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
+import { examineAdapter } from '../../../src/run/diagnosis/doctor/examine-adapter.js';
 import {
   type ClientContext,
   httpClient,

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 
 const all = await loadCatalogue('.');

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
-import { performTrial } from '../../../src/run/trial.js';
 
 const catalogue = await loadCatalogue('.');
 

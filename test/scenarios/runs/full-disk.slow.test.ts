@@ -4,7 +4,7 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { AssayError } from '../../../src/core/kernel/errors.js';
 import { LineWriter, ResultsStore, RunFolder } from '../../../src/results/store/results.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';

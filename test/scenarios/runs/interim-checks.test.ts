@@ -1,8 +1,8 @@
 import { afterAll, expect, it, vi } from 'vitest';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
-import { createWorkloadAndCheckers } from '../../../src/run/judge/run-checkers.js';
-import { ViolationWatch } from '../../../src/run/judge/violation-watch.js';
+import { createWorkloadAndCheckers } from '../../../src/run/checks/run-checkers.js';
+import { ViolationWatch } from '../../../src/run/checks/violation-watch.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { CATALOGUE } from './played.js';

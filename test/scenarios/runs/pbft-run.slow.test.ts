@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { sized } from '../../support/nightly.js';
 

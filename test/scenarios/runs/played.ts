@@ -2,8 +2,8 @@ import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import type { RunLimits } from '../../../src/run/run-limiter.js';
-import { performTrial } from '../../../src/run/trial.js';
+import type { RunLimits } from '../../../src/run/context/run-limiter.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 
 export const CATALOGUE = await loadCatalogue('.');
 

@@ -8,7 +8,7 @@ import type { NodeContext, System } from '../../../src/core/contracts/system.js'
 import { Random } from '../../../src/core/kernel/random.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
-import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
+import { examineAdapter } from '../../../src/run/diagnosis/doctor/examine-adapter.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { CATALOGUE, played } from './played.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { spansOf } from '../../support/fault-spans.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';

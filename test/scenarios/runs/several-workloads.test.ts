@@ -11,7 +11,7 @@ import type { RunOptions, RunRecord } from '../../../src/results/store/run-recor
 import { type FailureId, firstFailureOf, keyFailuresOf } from '../../../src/results/verdict/failure.js';
 import { gridEntriesOf } from '../../../src/results/verdict/grid-entries.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { temporaryFolder } from '../../support/program.js';
 

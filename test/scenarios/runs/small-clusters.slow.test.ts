@@ -3,7 +3,7 @@ import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { FaultEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 
 const catalogue = await loadCatalogue('.');

@@ -5,7 +5,7 @@ import { renderVerdict } from '../../../src/results/report/terminal.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { nightly, sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';

@@ -4,7 +4,7 @@ import type { Answer, System } from '../../../src/core/contracts/system.js';
 import type { Operation, Value } from '../../../src/core/history/events.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import raft from '../../../src/systems/raft.js';

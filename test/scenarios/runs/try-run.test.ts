@@ -8,11 +8,11 @@ import { encodeEvent } from '../../../src/core/history/codec.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import type { RepeatExecution } from '../../../src/run/execution/trial.js';
+import { tryRun, tryRunOnce } from '../../../src/run/execution/try-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { EventBuffer } from '../../../src/run/record/event-buffer.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
-import type { RepeatExecution } from '../../../src/run/trial.js';
-import { tryRun, tryRunOnce } from '../../../src/run/try-run.js';
 
 const all = await loadCatalogue(process.cwd());
 const raft = findPlugin('system', 'raft', all.systems);

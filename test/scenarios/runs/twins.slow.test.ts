@@ -8,7 +8,7 @@ import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf, showsFailure } from '../../../src/results/verdict/failure.js';
 import { verdictSentences } from '../../../src/results/verdict/findings.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../src/run/execute-run.js';
+import { executeRun } from '../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { RunEvents } from '../../../src/run/record/run-events.js';

@@ -8,8 +8,8 @@ import type { RunEvent } from '../../../src/core/history/events.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { ScheduledRun } from '../../../src/results/store/schedule-file.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
 import { nightly } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 

@@ -12,8 +12,8 @@ import { ResultsStore, RUN_RECORD_FILE } from '../../../src/results/store/result
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { temporaryFolder } from '../../support/program.js';
 

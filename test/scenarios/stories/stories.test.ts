@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { storyText } from '../../../src/results/story/storyteller.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { performTrial } from '../../../src/run/trial.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
 const folder = fileURLToPath(new URL('.', import.meta.url));

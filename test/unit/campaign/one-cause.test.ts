@@ -14,7 +14,7 @@ import { suggestedKnownEntries } from '../../../src/results/verdict/known.js';
 import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
 import { byCause, sumOfOccurrences } from '../../../src/results/verdict/occurrences.js';
 import { describeAlsoFound, describeVariants } from '../../../src/results/words/describe-also-found.js';
-import { AnomalyAnnotator } from '../../../src/run/judge/anomaly-annotator.js';
+import { AnomalyAnnotator } from '../../../src/run/checks/anomaly-annotator.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';

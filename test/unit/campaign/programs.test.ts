@@ -15,7 +15,7 @@ import { traitsByName } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { findPlugin, loadCatalogue, pluginFilesOf } from '../../../src/run/catalogue/catalogue.js';
-import { createLivenessChecks } from '../../../src/run/judge/liveness-of.js';
+import { createLivenessChecks } from '../../../src/run/checks/liveness-of.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { check, type Model, useHostMemory } from '../../../src/checkers/linearizability-checker/index.js';
-import { IsolatedChecker } from '../../../src/run/judge/isolated-checker.js';
+import { IsolatedChecker } from '../../../src/run/checks/isolated-checker.js';
 
 /** A host whose heap is full from the start. test/e2e/memory.slow.test.ts fills a real one. */
 function withFullHeap(): void {

@@ -11,9 +11,9 @@ import type { LivenessEvent } from '../../../src/core/history/liveness-events.js
 import { Timeline } from '../../../src/core/history/timeline.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import type { ProbeResult } from '../../../src/core/ports/probe.js';
-import { KnownWeaknessHint } from '../../../src/run/judge/likely-cause.js';
-import { createLivenessChecks } from '../../../src/run/judge/liveness-of.js';
-import { SdkReports } from '../../../src/run/judge/sdk-reports.js';
+import { KnownWeaknessHint } from '../../../src/run/checks/likely-cause.js';
+import { createLivenessChecks } from '../../../src/run/checks/liveness-of.js';
+import { SdkReports } from '../../../src/run/checks/sdk-reports.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { FIRST_FAULTS } from '../../../src/cli/templates/plugin-templates.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
 
 const own = await loadCatalogue(undefined);
 const raft = findPlugin('system', 'raft', own.systems);

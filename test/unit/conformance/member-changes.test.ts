@@ -7,7 +7,7 @@ import type { FaultEvent } from '../../../src/core/history/events.js';
 import type { PartialStep } from '../../../src/core/history/raft/schema.js';
 import type { TraceEvent } from '../../../src/core/history/trace.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
-import { changesIn, MemberChangeTracker } from '../../../src/run/faults/changed-members.js';
+import { changesIn, MemberChangeTracker } from '../../../src/run/context/trackers/changed-members.js';
 import etcd from '../../../src/systems/etcd.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
 import { allowingForChanges, type MembershipSupport } from '../../../src/systems/plugin/unknown-changes.js';

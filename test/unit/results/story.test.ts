@@ -6,7 +6,7 @@ import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
 import { stepsByImportance } from '../../../src/results/story/key-steps.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
-import { AnomalyAnnotator } from '../../../src/run/judge/anomaly-annotator.js';
+import { AnomalyAnnotator } from '../../../src/run/checks/anomaly-annotator.js';
 
 const cut = (text: string): Fault => ({
   kind: 'cut',

@@ -15,7 +15,7 @@ import { countRuns, sumOf, tallyRowOf } from '../../../results/verdict/tally.js'
 import { triggerOf } from '../../../results/verdict/triggers.js';
 import { mayBeBug, mayRepeat } from '../../../results/verdict/unknowns.js';
 import { hasGuests, traitsOf } from '../../../run/catalogue/catalogue.js';
-import { DETERMINISM_CHECK } from '../../../run/judge/determinism.js';
+import { DETERMINISM_CHECK } from '../../../run/execution/determinism.js';
 import { replayFileCommand } from '../../../run/record/replay-command.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { isTooCostlyToRepeat } from '../../runs/determinism-sampler.js';

@@ -1,7 +1,7 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
-import { orderOption } from '../../../run/faults/message-orders.js';
+import { orderOption } from '../../../run/context/trackers/message-orders.js';
 import { SECOND_FAULTS } from '../../../scenarios/second-faults.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { drawNemesis } from '../../drawing/draw-steps.js';

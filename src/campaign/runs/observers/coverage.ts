@@ -3,8 +3,8 @@ import { logLineTemplate, withoutRandomByteTypes } from '../../../core/history/s
 import type { Micros } from '../../../core/kernel/units.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../../run/catalogue/catalogue.js';
-import { MessageOrderTracker } from '../../../run/faults/message-orders.js';
-import { joinListeners, type Listeners } from '../../../run/record/listeners.js';
+import { joinListeners, type Listeners } from '../../../run/context/listeners.js';
+import { MessageOrderTracker } from '../../../run/context/trackers/message-orders.js';
 import { ScheduleRecorder } from '../../shrink/schedule-recorder.js';
 import type { RunRequest } from '../run-request.js';
 import { GuestCoverage } from './guest-coverage.js';

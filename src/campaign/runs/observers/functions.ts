@@ -4,7 +4,7 @@ import type { SeenFunction } from '../../../core/ports/functions.js';
 import { type CoveredFunction, type FunctionCoverage, hasRun } from '../../../results/store/function-coverage.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
 import { byPackage } from '../../../results/words/describe-gaps.js';
-import type { RunEnvironment } from '../../../run/environment.js';
+import type { RunEnvironment } from '../../../run/context/environment.js';
 import type { RunSummary } from '../run-summary.js';
 
 /** What an adapter needs so that runs reach some of a server's code. */

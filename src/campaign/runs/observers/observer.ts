@@ -1,6 +1,6 @@
 import type { RunRecord } from '../../../results/store/run-record.js';
-import type { RunEnvironment } from '../../../run/environment.js';
-import type { Listeners } from '../../../run/record/listeners.js';
+import type { RunEnvironment } from '../../../run/context/environment.js';
+import type { Listeners } from '../../../run/context/listeners.js';
 import type { RunSummary } from '../run-summary.js';
 
 /** Watches a run for a strategy. */

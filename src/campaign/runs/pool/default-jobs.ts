@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { usableMemoryBytes } from '../../../run/machine/admission-control.js';
+import { usableMemoryBytes } from '../../../run/context/machine/admission-control.js';
 
 /** The memory that a thread needs for a long simulated run and its report. */
 const BYTES_PER_JOB = 768 * 2 ** 20;

@@ -5,7 +5,7 @@ import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { countEpisodes } from '../../../results/store/run-record.js';
 import { pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { asPluginError, withPluginStack } from '../../../run/catalogue/plugin-stack.js';
-import { AdmissionControl, SERVER_ADMISSION } from '../../../run/machine/admission-control.js';
+import { AdmissionControl, SERVER_ADMISSION } from '../../../run/context/machine/admission-control.js';
 import { recordedError } from '../../../run/record/recorded-error.js';
 import { replayCommand } from '../../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';

@@ -19,7 +19,7 @@ import {
 } from '../../../run/catalogue/catalogue.js';
 import { usersPluginsAmong } from '../../../run/catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../../../run/catalogue/parse-options.js';
-import { needsClientsError } from '../../../run/commands/refusals.js';
+import { needsClientsError } from '../../../run/plan/command-refusals.js';
 import { describeFaultyLimit, mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';

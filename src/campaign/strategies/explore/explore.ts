@@ -9,7 +9,7 @@ import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ExplorationState } from '../../../results/store/strategy-states.js';
 import { findSystem } from '../../../run/catalogue/catalogue.js';
 import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
-import { needsClientsError } from '../../../run/commands/refusals.js';
+import { needsClientsError } from '../../../run/plan/command-refusals.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { requireJobs, runCampaign } from '../../loop/campaign.js';

@@ -4,8 +4,8 @@ import { performRequest } from '../../../../src/campaign/runs/perform-request.js
 import { ShrinkQueue } from '../../../../src/campaign/runs/shrink-queue.js';
 import { TimeBudget } from '../../../../src/campaign/runs/time-budget.js';
 import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
-import { executeRun } from '../../../../src/run/execute-run.js';
-import { AdmissionControl } from '../../../../src/run/machine/admission-control.js';
+import { AdmissionControl } from '../../../../src/run/context/machine/admission-control.js';
+import { executeRun } from '../../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
 import { campaignWith, runWith } from '../../results/verdict/sample-runs.js';

@@ -4,9 +4,9 @@ import { judgeTry, playTry } from '../../../../src/campaign/changed/one-try.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { nodesOf } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
+import { performTrial } from '../../../../src/run/execution/trial.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { RunEvents } from '../../../../src/run/record/run-events.js';
-import { performTrial } from '../../../../src/run/trial.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';
 
 const FAILURE = { rule: 'stale-read', checker: 'linearizability' };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import { findPlugin, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
-import { createLivenessChecks } from '../../../../src/run/judge/liveness-of.js';
+import { createLivenessChecks } from '../../../../src/run/checks/liveness-of.js';
 import { fault, judged, killed, markAfter, status } from './reports.js';
 
 const once = (seconds: number, node: string, index: number, digest: string) =>

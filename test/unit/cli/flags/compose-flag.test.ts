@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { withComposeFlag } from '../../../../src/cli/flags/compose-flag.js';
 import type { Session } from '../../../../src/cli/session.js';
-import compose from '../../../../src/run/compose/compose.js';
+import compose from '../../../../src/run/catalogue/compose/compose.js';
 
 const SYSTEMS = new Map([
   ['compose', compose],

@@ -8,7 +8,7 @@ import type { GuestProgram } from '../../../../src/guests/guest.js';
 import type { GuestWorld } from '../../../../src/guests/hosting/guest-world.js';
 import { sdkToolsOf } from '../../../../src/guests/hosting/sdk-tools.js';
 import { simBackend } from '../../../../src/guests/sim-backend.js';
-import { SdkReports } from '../../../../src/run/judge/sdk-reports.js';
+import { SdkReports } from '../../../../src/run/checks/sdk-reports.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
 import { buildFolder, compileC, lacksSupervisor } from '../../../support/native.js';
 import { temporaryFolder } from '../../../support/program.js';

@@ -9,7 +9,7 @@ import { NodeTracks } from '../../../../src/results/report/run-view/node-tracks.
 import { faultEvents } from '../../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../../src/results/story/guest-story.js';
 import { joinByReason } from '../../../../src/results/words/describe-left-out.js';
-import { AnomalyAnnotator } from '../../../../src/run/judge/anomaly-annotator.js';
+import { AnomalyAnnotator } from '../../../../src/run/checks/anomaly-annotator.js';
 
 function fault(phase: FaultEvent['phase'], kind: 'power' | 'pause', node: string, seconds: number): FaultEvent {
   const [id, probe] = [kind === 'power' ? 1 : 2, { confirmed: true, detail: '' }];

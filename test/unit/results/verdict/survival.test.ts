@@ -20,8 +20,8 @@ import { TEST_COMMAND_F } from '../../../../src/core/contracts/test-commands.js'
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
-import { IsolatedChecker } from '../../../../src/run/judge/isolated-checker.js';
-import { createWorkloadAndCheckers } from '../../../../src/run/judge/run-checkers.js';
+import { IsolatedChecker } from '../../../../src/run/checks/isolated-checker.js';
+import { createWorkloadAndCheckers } from '../../../../src/run/checks/run-checkers.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 import { MAELSTROM_WORKLOADS } from '../../../../src/systems/maelstrom/workloads/index.js';
 import { fileChecker, parseFile } from '../../../../src/systems/plugin/file-specification.js';

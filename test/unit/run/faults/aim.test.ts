@@ -4,8 +4,8 @@ import { World } from '../../../../src/backends/sim/world.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { FunctionTracer, PausedEntry } from '../../../../src/core/ports/functions.js';
 import { AvoidedPlaces } from '../../../../src/core/ports/places.js';
+import { FileOperationWatch } from '../../../../src/run/context/trackers/file-operations.js';
 import { EntryWaiter } from '../../../../src/run/faults/aim.js';
-import { FileOperationWatch } from '../../../../src/run/faults/file-operations.js';
 import type { PlannedNemesis } from '../../../../src/run/plan/plan-nemesis.js';
 
 const numbered = (name: string, length: number): string[] => Array.from({ length }, (_, number) => name + number);

@@ -6,7 +6,7 @@ import type { Operation } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { PausedEntry } from '../../../../src/core/ports/functions.js';
-import { CueWaiter } from '../../../../src/run/faults/cues.js';
+import { CueWaiter } from '../../../../src/run/context/trackers/cues.js';
 import type { ClientLoad } from '../../../../src/run/load/client-load.js';
 import { ConflictingOperations } from '../../../../src/run/load/conflicting-operations.js';
 import type { TargetedOperation } from '../../../../src/run/load/targeted-operation.js';

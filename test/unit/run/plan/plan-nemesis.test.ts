@@ -6,7 +6,7 @@ import { defineNemesis } from '../../../../src/core/contracts/nemesis.js';
 import type { FaultKind } from '../../../../src/core/ports/faults.js';
 import { simBackend } from '../../../../src/guests/sim-backend.js';
 import type { Catalogue } from '../../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../../src/run/execute-run.js';
+import { executeRun } from '../../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 import raft from '../../../../src/systems/raft.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ResultsStore } from '../../../../src/results/store/results.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../../src/run/execute-run.js';
+import { executeRun } from '../../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { checkFile } from '../../../../src/run/recordings/check-history.js';
 import type { CheckOptions } from '../../../../src/run/recordings/check-options.js';

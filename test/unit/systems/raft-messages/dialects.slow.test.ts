@@ -1,6 +1,6 @@
 import { type CheckResult, type PeerMessages, type PeerTraffic, Random } from 'assay/plugin';
 import { expect, it } from 'vitest';
-import { MessagesStep } from '../../../../src/run/doctor/messages-step.js';
+import { MessagesStep } from '../../../../src/run/diagnosis/doctor/messages-step.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';

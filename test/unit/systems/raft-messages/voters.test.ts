@@ -1,6 +1,6 @@
 import type { CheckResult, Fault, FaultEvent } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
-import { VoterTimeline } from '../../../../src/run/faults/voter-timeline.js';
+import { VoterTimeline } from '../../../../src/run/context/trackers/voter-timeline.js';
 import { rowsOf } from '../../results/properties/rows.js';
 import { FIVE } from '../maelstrom/raft/wire.js';
 import { Peers } from './peers.js';

@@ -9,7 +9,7 @@ import type { CampaignRecord } from '../../../../../src/results/store/campaign-r
 import { episodeNumbers, episodeOf } from '../../../../../src/results/store/run-record.js';
 import { describeUnplayedScenarios } from '../../../../../src/results/words/describe-unplayed-scenarios.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
-import { episodeReserveMs } from '../../../../../src/run/faults/episode-stop-rule.js';
+import { episodeReserveMs } from '../../../../../src/run/context/episode-stop-rule.js';
 import { STANDARD_SCENARIOS } from '../../../../../src/scenarios/standard.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';

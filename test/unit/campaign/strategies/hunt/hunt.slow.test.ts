@@ -14,7 +14,7 @@ import { ResultsStore } from '../../../../../src/results/store/results.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { countRuns } from '../../../../../src/results/verdict/tally.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../../../src/run/execute-run.js';
+import { executeRun } from '../../../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
 import { nightly, sized } from '../../../../support/nightly.js';

@@ -5,7 +5,7 @@ import { planTries } from '../../../../../src/campaign/strategies/prove-fix/plan
 import { failureInRun } from '../../../../../src/campaign/strategies/prove-fix/tried-failures.js';
 import { RUN_RECORD_FILE } from '../../../../../src/results/store/results.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
-import { executeRun } from '../../../../../src/run/execute-run.js';
+import { executeRun } from '../../../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 

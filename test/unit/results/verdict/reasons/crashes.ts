@@ -7,8 +7,8 @@ import { exitCodeChecker } from '../../../../../src/checkers/test-commands/exit-
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { Clock } from '../../../../../src/core/ports/clock.js';
 import type { ProgramSpec } from '../../../../../src/core/ports/programs.js';
-import { CommandLoad } from '../../../../../src/run/commands/command-load.js';
-import { DiskStalls } from '../../../../../src/run/faults/disk-stalls.js';
+import { DiskStalls } from '../../../../../src/run/cluster/disk-stalls.js';
+import { CommandLoad } from '../../../../../src/run/load/commands/command-load.js';
 import type { ReasonCase } from '../../../../support/reason-case.js';
 
 /** n1 logs these lines at 1 s, and then exits with the code, or lives on. */

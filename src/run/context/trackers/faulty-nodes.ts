@@ -1,0 +1,91 @@
+import type { NemesisContext } from '../../../core/contracts/nemesis.js';
+import { areGuests } from '../../../core/contracts/node-traits.js';
+import { toleranceOf } from '../../../core/contracts/tolerance.js';
+import { count } from '../../../core/kernel/count.js';
+import { type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
+import { hasTrait } from '../../../core/ports/fault-kinds.js';
+import type { Fault, FaultKind } from '../../../core/ports/faults.js';
+import { describeFaultyLimit, makesFaulty } from '../../plan/most-faulty.js';
+import type { RunPlan } from '../../plan/plan-run.js';
+
+/**
+ * Knows which nodes have been traitors. With the option `mostFaulty` it also counts crashed nodes, and keeps faults from all
+ * further nodes.
+ */
+export class FaultyNodes {
+  /** How often a node was spared a fault. */
+  spared = 0;
+  private readonly faulty: NodeId[] = [];
+  private readonly nodes: readonly NodeId[];
+  private readonly most: number | undefined;
+  private readonly promised: ReturnType<typeof toleranceOf>;
+  private readonly onlyCopies: boolean;
+  /** Whether the run's first traitors are still to come. A crash must not take their places, or they could seldom lead. */
+  private isReserved: boolean;
+
+  constructor({ system, systemOptions, options, traits, nemeses }: RunPlan) {
+    this.nodes = nodeIdsOfRun(options);
+    this.most = options.mostFaulty;
+    this.promised = toleranceOf(system, systemOptions, options.nodes);
+    this.onlyCopies = areGuests(system, traits);
+    this.isReserved = nemeses.some(
+      ({ kinds, episode = 1, after, cue, at }) => kinds.includes('byzantine') && episode === 1 && !(after ?? cue ?? at),
+    );
+  }
+
+  /** What a nemesis is told. */
+  get known(): Pick<NemesisContext<unknown>, 'tolerated' | 'quorum' | 'faulty' | 'onlyCopies'> {
+    const { faulty, onlyCopies } = this;
+    const tolerated = this.most ?? this.promised?.traitors;
+    // Hosted nodes keep a majority, and with it the faults of their seeds.
+    const quorum = onlyCopies ? this.promised?.quorum : undefined;
+    return {
+      ...(tolerated !== undefined && { tolerated }),
+      ...(quorum !== undefined && { quorum }),
+      ...(onlyCopies && { onlyCopies, faulty }),
+    };
+  }
+
+  /** Whether faults of this kind cannot strike every node. */
+  limits(kind: FaultKind): boolean {
+    return this.most !== undefined && makesFaulty(kind, this.promised?.durable);
+  }
+
+  /** The wanted node if faults of these kinds may strike it, and otherwise one that they may strike. */
+  victimFor(kinds: readonly FaultKind[], wanted: NodeId): NodeId {
+    const isAllowed = kinds.every((kind) => this.allows(kind, wanted));
+    return isAllowed ? wanted : (this.faulty[0] ?? wanted);
+  }
+
+  allows(kind: FaultKind, node: NodeId): boolean {
+    if (!this.limits(kind) || this.faulty.includes(node) || !this.nodes.includes(node)) return true;
+    return this.faulty.length < (this.most ?? 0) && (kind === 'byzantine' || !this.isReserved);
+  }
+
+  /**
+   * The fault on those of its nodes that it may strike, which count as faulty from now on. A crash that may strike none
+   * goes to a node that is faulty already and `isFree`. The result may have no nodes.
+   */
+  admit(fault: Fault, isFree: (node: NodeId) => boolean): Fault {
+    const { kind } = fault;
+    if (!('nodes' in fault) || (kind !== 'byzantine' && !this.limits(kind))) return fault;
+    const struck: NodeId[] = [];
+    for (const node of fault.nodes) {
+      if (!this.allows(kind, node)) continue;
+      struck.push(node);
+      if (this.nodes.includes(node) && !this.faulty.includes(node)) this.faulty.push(node);
+    }
+    if (kind === 'byzantine') this.isReserved = false;
+    if (struck.length === fault.nodes.length) return fault;
+    this.spared += fault.nodes.length - struck.length;
+    const nodes = struck.length === 0 && hasTrait(kind, 'takes-away') ? this.faulty.filter(isFree).slice(0, 1) : struck;
+    return { ...fault, nodes } as Fault;
+  }
+
+  /** What the run has left out. Undefined if nothing. */
+  get untested(): string | undefined {
+    const { most, spared, promised } = this;
+    if (most === undefined || spared === 0) return undefined;
+    return `${describeFaultyLimit(most, promised?.durable)} (a fault skipped another node ${count(spared, 'time')})`;
+  }
+}

@@ -1,0 +1,86 @@
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { extract } from 'tar-stream';
+import { z } from 'zod';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import { ARCHIVE_PARTS } from '../../../guests/archive/host.js';
+import { bytesOfArchive } from './archive-bytes.js';
+
+export const FORMAT_VERSION = 1;
+
+/** No archive unpacks to more. */
+export const ARCHIVE_LIMITS = { bytes: 2 ** 32, entries: 500_000, bytesOfManifest: 2 ** 26 } as const;
+
+const leftOutSchema = z.object({
+  /** They are also among `unread`. A file is not needed if it was copied to the nodes' disks, and no program opened it. */
+  files: z.array(z.object({ part: z.string(), path: z.string(), kind: z.string(), isNeeded: z.boolean() })),
+  /** Those to which the answers and the run's options refer. */
+  variables: z.array(z.string()),
+});
+
+/** The secrets that an archive lacks. */
+export type LeftOut = z.infer<typeof leftOutSchema>;
+
+const manifestSchema = z.object({
+  format: z.literal(FORMAT_VERSION),
+  /** The version that packed it. */
+  assay: z.string(),
+  system: z.string(),
+  /** Present if it has Linux programs. */
+  architecture: z.string().optional(),
+  /** Folders of the machine that packed it. */
+  project: z.string(),
+  workingFolder: z.string(),
+  /** What it unpacks to, without this manifest. */
+  bytes: z.number().int().nonnegative(),
+  /** The size of each file that was seen but not opened, by its name in the archive. Its entry is empty. */
+  unread: z.record(z.string(), z.number().int().nonnegative()),
+  /** Absent in archives of older versions, which have their secrets. */
+  leftOut: leftOutSchema.optional(),
+  /** See `queryHost`. */
+  answers: z.record(z.string(), z.unknown()),
+});
+
+/** The first entry of an archive. */
+export type Manifest = z.infer<typeof manifestSchema>;
+
+/** @throws AssayError `bad-file`, and as `bytesOfArchive` does */
+export async function readManifest(file: string): Promise<Manifest> {
+  const entries = extract();
+  const read = new Promise<string>((resolve, reject) => {
+    const lacking = new Error(`it does not begin with ${ARCHIVE_PARTS.manifest}`);
+    entries.once('entry', ({ name, size = 0 }, entry) =>
+      name === ARCHIVE_PARTS.manifest && size <= ARCHIVE_LIMITS.bytesOfManifest
+        ? text(entry).then(resolve, reject)
+        : reject(lacking),
+    );
+    pipeline(bytesOfArchive(file), entries).then(() => reject(lacking), reject);
+  });
+  const fields: unknown = await read
+    .then(JSON.parse)
+    .catch((error) => Promise.reject(error?.code === 'bad-argument' ? error : damagedArchiveError(file, error)))
+    .finally(() => entries.destroy());
+  const { format } = Object(fields);
+  if (format > FORMAT_VERSION)
+    throw new AssayError(
+      'bad-file',
+      `${file} has the format ${format}, which this version of Assay cannot read`,
+      'Upgrade Assay.',
+    );
+  const { data, error } = manifestSchema.safeParse(fields);
+  if (!data)
+    throw damagedArchiveError(
+      file,
+      `its ${ARCHIVE_PARTS.manifest} has an invalid field "${error.issues[0]?.path.join('.')}"`,
+    );
+  return data;
+}
+
+export function damagedArchiveError(file: string, why: unknown): AssayError {
+  const wayOut = 'Download the archive again, or create a new archive with `assay replay RUN --pack FILE`.';
+  return new AssayError('bad-file', `${file} is not an intact Assay archive: ${messageOf(why)}`, wayOut);
+}
+
+export function showSize(bytes: number): string {
+  return bytes < 2 ** 20 ? `${Math.ceil(bytes / 2 ** 10)} KiB` : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+}

@@ -1,0 +1,99 @@
+import { RunFileWriter } from '../../../backends/lines/saved-files.js';
+import { SERVER_LOGS_CHECK } from '../../../conformance/server-logs.js';
+import { peerPortsOfSystem } from '../../../core/contracts/node-traits.js';
+import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
+import { type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import { hasTrait } from '../../../core/ports/fault-kinds.js';
+import { type Fault, nodesOf } from '../../../core/ports/faults.js';
+import { decoderOf } from '../../../systems/decoders/formats.js';
+import { mappingOf } from '../../../systems/raft-messages/mapping.js';
+import { PeerReader } from '../../../systems/raft-messages/peer-reader.js';
+import type { RunContext } from '../../context/run-context.js';
+
+/** The most that the traces of all Raft groups take in a run's folder. */
+const MOST_SAVED_BYTES = 256 * 2 ** 20;
+
+/** A time in which the nodes may start without something that they had stored. */
+interface Forgetting {
+  readonly nodes: readonly NodeId[];
+  readonly fromUs: Micros;
+  toUs: Micros;
+}
+
+/** Reads the messages between unchanged servers, and judges them by Raft's specification. It changes no event. */
+export function addPeerMessages(run: RunContext): void {
+  const { plan, hooks, hasGuests, folder, cutOff } = run;
+  const { system, systemOptions, options } = plan;
+  const given = system.peerMessages?.(systemOptions);
+  if (!given) return;
+  const nodes = nodeIdsOfRun(options);
+  const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};
+  const saved = new RunFileWriter({ folder: folder?.path, onWriteError: run.keepWriteError }, MOST_SAVED_BYTES);
+  const syncs = hasGuests && !weaknesses.kill && !weaknesses.power ? new Map<NodeId, number>() : undefined;
+  const forgetting = new Map<number, Forgetting>();
+  const badDisks = new Set<NodeId>();
+  const ports = given.ports ?? peerPortsOfSystem(system);
+  const { shows } = options.schedule ?? {};
+  let hasSpoiltBytes = false;
+  let loadUs = Number.POSITIVE_INFINITY;
+
+  const reader = new PeerReader({
+    nodes,
+    decoder: decoderOf(given),
+    mapping: mappingOf(given, system.name),
+    ports: ports === 'all' ? [] : ports,
+    durable: !weaknesses.kill,
+    save: folder && ((file, line) => saved.add(file, line)),
+    votersAt: run.voters.at,
+    raftWire: run.raftWire,
+    cannotShow: given.cannotShow,
+    // Syncs are not reported after the end of the history. NaN equals no earlier count.
+    syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
+    loadUs: () => loadUs,
+    mayHaveFailedWrite: (node) => badDisks.has(node),
+    mayHaveSpoiltBytes: () => hasSpoiltBytes,
+    mayHaveForgotten: (node, timeUs) =>
+      [...forgetting.values()].some(
+        (each) => each.nodes.includes(node) && each.fromUs <= timeUs && timeUs <= each.toUs,
+      ),
+    storedRule: shows && [RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(shows.checker) ? shows.rule : undefined,
+    onMessage: (timeUs, link, message) => hooks.emit('onPeerMessage', timeUs, link, message),
+  });
+  const makesForget = (fault: Fault): boolean =>
+    fault.kind === 'remove-member'
+      ? fault.wipe === true || system.returnsEmpty === true
+      : hasTrait(fault.kind, 'loses-data') || (fault.kind === 'power' && weaknesses.power !== undefined);
+  // An early verdict would end the run, but a schedule that is meant to show another violation must be left to reach it.
+  let isTold = (shows?.checker ?? RAFT_MESSAGES) === RAFT_MESSAGES;
+
+  hooks.add({
+    onPeerTraffic: (timeUs, traffic) => reader.observe(timeUs, traffic),
+    onDiskStep: syncs && ((_, node, step) => step === 'sync' && syncs.set(node, (syncs.get(node) ?? 0) + 1)),
+    onFaultBegun(id, fault, fromUs) {
+      if (fault.kind === 'byzantine') reader.stop(fromUs, 'a node became a traitor, which Raft does not tolerate');
+      hasSpoiltBytes ||= hasTrait(fault.kind, 'spoils-bytes');
+      if (hasTrait(fault.kind, 'fails-io')) for (const node of nodesOf(fault)) badDisks.add(node);
+      if (makesForget(fault)) forgetting.set(id, { nodes: nodesOf(fault), fromUs, toUs: Number.POSITIVE_INFINITY });
+    },
+    onFault({ id, phase, fault, probe, timeUs }) {
+      // The damage of a disk may show at any later start. A wipe or a power failure shows at the start that heals it.
+      const period = forgetting.get(id);
+      if (period && phase === 'heal' && probe.confirmed && !hasTrait(fault.kind, 'breaks-disk')) period.toUs = timeUs;
+    },
+    onPhase(phase) {
+      if (phase === 'load') loadUs = run.cluster?.clock.nowUs() ?? 0;
+    },
+    afterRemoval() {
+      saved.flush();
+      isTold = true;
+    },
+    endsEpisodes: () => {
+      const { endsAtViolation, episodes } = cutOff.limits;
+      return (
+        !!endsAtViolation && !episodes?.toldChecks?.includes(RAFT_MESSAGES) && reader.conclude().verdict === 'invalid'
+      );
+    },
+    checks: () => (isTold ? [reader.conclude()] : []),
+  });
+}

@@ -1,0 +1,216 @@
+import type { NemesisScript } from '../../../core/contracts/nemesis.js';
+import {
+  BY_LOT,
+  faultsOfScript,
+  nameOfScript,
+  parseScripts,
+  parseStep,
+  type RaftStep,
+  type Script,
+} from '../../../core/contracts/raft-steps.js';
+import type { System } from '../../../core/contracts/system.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Random } from '../../../core/kernel/random.js';
+import { type Micros, usFromMs } from '../../../core/kernel/units.js';
+import { sleep } from '../../../core/ports/clock.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { CaseResult } from '../../../results/store/cases.js';
+import { type Actor, REACTION_US } from './actor.js';
+import { termsByLot } from './by-lot.js';
+import { type OperationsContext, StepOperations } from './operations.js';
+import { Processes, type ScriptFaults } from './processes.js';
+import { MissingFeature, Stage, type StageContext, type Stall, stallOf } from './stage.js';
+import { playStep } from './steps.js';
+
+/** How often a script is tried with other roles, beyond once for each of its ways. */
+const RETRIES = 4;
+
+/**
+ * A way is not repeated if its attempt made the nodes send more entries than this. A server that resends its log on every
+ * heartbeat would spend minutes of CPU time on one case.
+ */
+const MOST_ENTRIES_SENT = 20_000;
+
+const POLL_US = usFromMs(20);
+
+interface PlayerContext extends StageContext, OperationsContext, Pick<Actor, 'whyNoRivals'> {
+  readonly random: Random;
+  readonly recoveryMs: number;
+  readonly system: System;
+}
+
+/** A script that has begun. It has no outcome if the run has ended before it. */
+export interface PlayedScript extends Pick<NemesisScript, 'rules' | 'isOptional'> {
+  readonly name: string;
+  /** For each attempt: its steps, with the times at which they began. */
+  readonly attempts: { readonly text: string; readonly timeUs: Micros }[][];
+  elections: number;
+  outcome?: Outcome;
+  endedUs?: Micros;
+}
+
+type Outcome = Omit<CaseResult, 'name' | 'elections'> & Partial<Pick<Stall, 'recurs'>>;
+
+/** Plays scripts in Raft's words. Each attempt begins with equal logs and one leader, and ends by reading what it wrote. */
+export class ScriptPlayer {
+  readonly played: PlayedScript[] = [];
+  private readonly stage: Stage;
+
+  constructor(private readonly context: PlayerContext) {
+    this.stage = new Stage(context);
+  }
+
+  /** @param kinds the faults that the script may use */
+  async play(script: NemesisScript, kinds: readonly FaultKind[]): Promise<void> {
+    const { text, name: given, damage = [], rules, isOptional } = script;
+    const faults = { kinds, damage };
+    const { load, signal, clock } = this.context;
+    const scripts = text === BY_LOT ? undefined : parseScripts(text);
+    const played: PlayedScript = {
+      name: given ?? nameOfScript(text),
+      rules,
+      isOptional,
+      attempts: [],
+      elections: 0,
+    };
+    const random = this.context.random.fork(String(this.played.push(played)));
+    const outcome = await load().reservedFor(() =>
+      scripts
+        ? this.tryAll(scripts, faults, random)
+        : this.attempt(faults, random, (...args) => this.byLot(...args, random)),
+    );
+    if (!signal.aborted) Object.assign(played, { outcome, endedUs: clock.nowUs() });
+  }
+
+  /** The ways take turns, each with other roles. The script is ruled out only if each way needs a missing feature. */
+  private async tryAll(all: readonly Script[], faults: ScriptFaults, random: Random): Promise<Outcome> {
+    const isPossible = (script: Script): boolean => faultsOfScript(script).every((kind) => faults.kinds.includes(kind));
+    const ways = all.filter(isPossible).map((script) => ({ script, isInDoubt: false }));
+    const stalls: Outcome[] = [];
+    const { wire } = this.context;
+    // The messages that wait give the harm more ways to show.
+    this.stage.isLossy = false;
+    for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
+      const { script } = way;
+      const sentBefore = wire.entriesSent;
+      const { recurs, ...outcome } = await this.attempt(faults, random, (actor, cast) =>
+        this.follow(script, actor, cast),
+      );
+      if (outcome.step === undefined || this.context.signal.aborted) return outcome;
+      stalls.push(outcome);
+      const mayPass = recurs === undefined || (recurs === 'likely' && !way.isInDoubt);
+      const isCostly = wire.entriesSent - sentBefore > MOST_ENTRIES_SENT;
+      if (mayPass && !isCostly) ways.push({ script, isInDoubt: way.isInDoubt || recurs === 'likely' });
+      // Once each way has had a turn, those that may pass come first.
+      if (stalls.length >= all.length) ways.sort((left, right) => Number(left.isInDoubt) - Number(right.isInDoubt));
+      if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
+    }
+    const stalled = stalls.findLast(({ result }) => result === 'not-reached');
+    const ruledOut = all.every(isPossible) ? stalls.at(-1) : undefined;
+    return stalled ?? ruledOut ?? { result: 'not-reached', reason: 'this cluster cannot have its faults' };
+  }
+
+  private async attempt(
+    faults: ScriptFaults,
+    random: Random,
+    act: (actor: Actor, cast: readonly NodeId[]) => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const { stage, context } = this;
+    const operations = new StepOperations(context);
+    const leader = await this.settle(operations);
+    if (leader === undefined)
+      return stage.view.ledTerm === 0
+        ? { result: 'not-reached', reason: 'Assay has read no message of a Raft leader', noMessages: true }
+        : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
+    const processes = new Processes(stage, faults, context.system);
+    const actor = {
+      stage,
+      processes,
+      operations,
+      expected: new Map(),
+      whyNoRivals: context.whyNoRivals,
+      commonIndex: stage.view.of(leader).lastIndex,
+    };
+    const [played, before] = [this.played.at(-1) as PlayedScript, stage.view.elections];
+    played.attempts.push([]);
+    const outcome = await act(actor, [leader, ...random.shuffle(context.nodes.filter((node) => node !== leader))]);
+    played.elections += stage.view.elections - before;
+    await stage.lift();
+    await processes.restoreAll();
+    const next = await this.untilInStep(context.patienceUs);
+    if (next !== undefined) await operations.read(next);
+    return outcome;
+  }
+
+  private async follow({ steps, harm, skipsStalls }: Script, actor: Actor, cast: readonly NodeId[]): Promise<Outcome> {
+    const stalls: Outcome[] = [];
+    for (const step of [...steps, ...harm]) {
+      const stall = await this.stallIn(step, actor, cast);
+      if (!stall) continue;
+      if (!harm.includes(step)) stalls.push(outcomeOf(stall, step, cast));
+      if (!skipsStalls) break;
+    }
+    const hasPassed = skipsStalls && stalls.length < steps.length;
+    return (!hasPassed && stalls[0]) || { result: 'passed' };
+  }
+
+  private async byLot(actor: Actor, cast: readonly NodeId[], random: Random): Promise<Outcome> {
+    const { stage, processes } = actor;
+    stage.isLossy = random.chance(0.15);
+    for (const term of termsByLot(actor, cast, random)) {
+      for (const text of term) if (await this.stallIn(parseStep(text), actor, cast)) break;
+      if (this.context.signal.aborted) break;
+      if (!stage.isInterrupted) continue;
+      await stage.lift();
+      await processes.restoreAll();
+    }
+    return { result: 'passed' };
+  }
+
+  private stallIn(step: RaftStep, actor: Actor, cast: readonly NodeId[]): Promise<Stall | undefined> {
+    this.played.at(-1)?.attempts.at(-1)?.push({ text: step.text, timeUs: this.context.clock.nowUs() });
+    return stallOf(() => playStep(actor, step, cast));
+  }
+
+  /** Commits an entry at all nodes, and resolves with their leader. */
+  private async settle(operations: StepOperations): Promise<NodeId | undefined> {
+    const { clock, load, recoveryMs, patienceUs, signal, injector } = this.context;
+    const untilUs = clock.nowUs() + usFromMs(recoveryMs);
+    const mayGoOn = () => clock.nowUs() < untilUs && !signal.aborted && !injector.hasLostNode;
+    // An earlier update could still add an entry.
+    while (load().outstanding > 0 && mayGoOn()) await sleep(clock, POLL_US);
+    for (let pauseUs = POLL_US; mayGoOn(); pauseUs = Math.min(2 * pauseUs, patienceUs / 8)) {
+      const isServed = await operations.write(this.stage.view.leader, 1);
+      if (isServed && this.stage.view.ledTerm === 0) return undefined;
+      const leader = isServed ? await this.untilInStep(patienceUs / 2) : undefined;
+      if (leader !== undefined) return leader;
+      await sleep(clock, pauseUs);
+    }
+    return undefined;
+  }
+
+  /** Waits for a leader whose whole log all other nodes have acknowledged. */
+  private async untilInStep(withinUs: Micros): Promise<NodeId | undefined> {
+    const { stage, context } = this;
+    const inStep = (): NodeId | undefined => {
+      const { leader } = stage.view;
+      const own = stage.view.of(leader ?? '');
+      const follows = (node: NodeId) =>
+        stage.view.of(node).term === own.term && (own.matched.get(node) ?? -1) >= own.lastIndex;
+      return context.nodes.every((node) => node === leader || follows(node)) ? leader : undefined;
+    };
+    // The messages that have waited may still depose the leader.
+    await sleep(context.clock, REACTION_US);
+    await stallOf(() => stage.watch({ goal: () => inStep() !== undefined, withinUs }));
+    return inStep();
+  }
+}
+
+function outcomeOf(stall: Stall, step: RaftStep, cast: readonly NodeId[]): Outcome {
+  return {
+    result: stall instanceof MissingFeature ? 'ruled-out' : 'not-reached',
+    step: step.text,
+    reason: stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`),
+    recurs: stall.recurs,
+  };
+}

@@ -1,0 +1,113 @@
+import { RAFT_STEPS } from '../../../core/contracts/raft-steps.js';
+import type { System } from '../../../core/contracts/system.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { usFromMs } from '../../../core/kernel/units.js';
+import { type Fault, type FaultKind, LOSE_ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
+import type { ActiveFault } from '../../cluster/fault-injector.js';
+import { MissingFeature, type Stage, Stall } from './stage.js';
+
+/** The faults that a script may use. */
+export interface ScriptFaults {
+  readonly kinds: readonly FaultKind[];
+  readonly damage: readonly PowerDamage[];
+}
+
+/** A server may not finish its start without a quorum. The steps must give it one well before that counts as a failure. */
+const LONGEST_START_US = usFromMs(12_000);
+
+/**
+ * Pauses, crashes, restarts and removes the nodes of a script, and slows their disks. Steps go on while the probes of those
+ * faults are under way.
+ */
+export class Processes {
+  private readonly stopped = new Map<NodeId, { readonly kind: FaultKind; readonly injected: Promise<ActiveFault> }>();
+  private readonly returning = new Map<NodeId, Promise<void>>();
+  private readonly changes: Promise<ActiveFault>[] = [];
+  private readonly slowDisks: ActiveFault[] = [];
+
+  constructor(
+    private readonly stage: Stage,
+    readonly faults: ScriptFaults,
+    private readonly system: Pick<System, 'changeStages' | 'leastMembers'>,
+  ) {}
+
+  /** The fault that has stopped the node. */
+  faultOf(node: NodeId): FaultKind | undefined {
+    return this.stopped.get(node)?.kind;
+  }
+
+  isFree(node: NodeId): boolean {
+    return !this.stopped.has(node) && !this.returning.has(node);
+  }
+
+  async stop(node: NodeId, kind: 'pause' | 'kill' | 'power'): Promise<void> {
+    const { stage } = this;
+    if (this.stopped.has(node)) throw new Stall(`${node} is already paused or down`);
+    const or = this.returning.get(node);
+    if (or) await stage.watch({ goal: () => false, or, missed: `${node} has not answered since its return` });
+    const nodes = [node];
+    const fault: Fault =
+      kind === 'power' ? { kind, nodes, damage: [...this.faults.damage, LOSE_ALL_UNSYNCED] } : { kind, nodes };
+    this.stopped.set(node, { kind, injected: stage.context.injector.inject(RAFT_STEPS, fault) });
+    if (kind !== 'pause') stage.view.of(node).role = 'follower';
+  }
+
+  /** Makes each sync of the node take longer, until {@link restoreAll}. */
+  async slowDisk(node: NodeId, byMs: number): Promise<void> {
+    const fault = { kind: 'disk-slow', nodes: [node], byMs } as const;
+    this.slowDisks.push(await this.stage.context.injector.inject(RAFT_STEPS, fault));
+  }
+
+  /** Resolves when the node runs again. After a crash, it must also have answered or have sent a message. */
+  async bringBack(node: NodeId): Promise<void> {
+    const kind = this.faultOf(node);
+    if (!kind) throw new Stall(`${node} is neither paused nor down`);
+    const { healed } = await this.beginHeal(node);
+    if (kind === 'pause') return;
+    await this.stage.watch({ goal: (event) => event?.phase === 'sent' && event.from === node, or: healed });
+  }
+
+  /**
+   * Asks the leader to remove a node, or to make it a learner, until {@link restoreAll}.
+   *
+   * @returns whether the change was made, which may take until all messages pass again
+   * @throws Stall at once if the system does not allow the change
+   */
+  remove(node: NodeId, staysAt?: 'learner'): Promise<boolean> {
+    const { injector, nodes } = this.stage.context;
+    const { changeStages, leastMembers = 1 } = this.system;
+    if (staysAt && !changeStages)
+      throw new Stall('the adapter has no `changeStages` to say if there are learners', 'surely');
+    if (staysAt && !changeStages?.includes(staysAt)) throw new MissingFeature('the server has no learners');
+    if (nodes.length - this.changes.length <= leastMembers)
+      throw new Stall(`the adapter needs ${leastMembers} members`, 'surely');
+    if (!this.isFree(node) || injector.isAway(node, ['remove-member'])) throw new Stall(`another fault holds ${node}`);
+    const fault = { kind: 'remove-member', nodes: [node], wipe: false, ...(staysAt && { staysAt }) } as const;
+    const injected = injector.inject(RAFT_STEPS, fault);
+    this.changes.push(injected);
+    return injected.then(({ injected: { probe } }) => probe.confirmed);
+  }
+
+  /** Call when all messages pass again. */
+  async restoreAll(): Promise<void> {
+    for (const node of [...this.stopped.keys()]) await this.beginHeal(node);
+    await Promise.all(this.returning.values());
+    const changes = await Promise.all(this.changes.splice(0));
+    await this.stage.context.injector.healAll([...changes, ...this.slowDisks.splice(0)]);
+  }
+
+  private async beginHeal(node: NodeId): Promise<{ readonly healed: Promise<void> }> {
+    const { injector, clock } = this.stage.context;
+    const active = (await this.stopped.get(node)?.injected) as ActiveFault;
+    this.stopped.delete(node);
+    const overdue = clock.setTimer(LONGEST_START_US, () =>
+      this.stage.interrupt(`${node} does not finish its start without a quorum`),
+    );
+    const healed = injector.heal(active).then(() => {
+      clock.clearTimer(overdue);
+      this.returning.delete(node);
+    });
+    this.returning.set(node, healed);
+    return { healed };
+  }
+}

@@ -1,0 +1,105 @@
+import type { RaftStep } from '../../../core/contracts/raft-steps.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { fits } from '../../../core/ports/message-patterns.js';
+import type { WireEvent } from '../../context/trackers/cluster-view.js';
+import { type Actor, type Cast, linger, REACTION_US, type StepTable } from './actor.js';
+import { ELECTION_STEPS } from './election-steps.js';
+import { LOG_STEPS } from './log-steps.js';
+import { Stall } from './stage.js';
+
+/** A sync outlasts the step that writes, but not a follower's election timeout. */
+const SLOW_SYNC_MS = (2 * REACTION_US) / 1000;
+
+/** Delivers what is held. Nothing is lost meanwhile, so that the receivers can answer on the same connections. */
+async function release(actor: Actor): Promise<void> {
+  const { stage } = actor;
+  const { held } = stage;
+  if (held.length === 0) throw new Stall('no message is held');
+  stage.held = [];
+  actor.hasReleased = true;
+  const openings = held.map(({ from, to, pattern }) => ({
+    from,
+    to,
+    passes: [pattern, { belowTerm: pattern.term ?? 0 }],
+    isExact: true,
+  }));
+  const goal = (event: WireEvent | undefined) =>
+    event?.phase === 'delivered' &&
+    held.some(({ from, to, pattern }) => from === event.from && to === event.to && fits(event.message, [pattern]));
+  if (!(await stage.until({ openings: () => openings, goal, withinUs: REACTION_US })))
+    throw new Stall('the connection of the held message has been closed', 'likely');
+  await linger(actor, () => false);
+}
+
+const STEPS: StepTable = {
+  ...ELECTION_STEPS,
+  ...LOG_STEPS,
+  release,
+
+  async releaseLate(actor, _, { receiver }) {
+    for (const { to, pattern } of actor.stage.held) {
+      const { role, term, isPreCandidate } = actor.stage.view.of(to);
+      if (receiver === 'candidate' && isPreCandidate && pattern.kind === 'RequestVoteResponse')
+        throw new Stall(`${to} has gone back to asking for pre-votes`, 'surely');
+      if (role !== receiver) throw new Stall(`${to} is a ${role}`);
+      if (term <= (pattern.term ?? 0)) throw new Stall(`${to} is not in a later term`);
+    }
+    await release(actor);
+  },
+
+  async awaitClients({ stage, operations }) {
+    await stage.steer([]);
+    await stage.watch({ goal: () => false, or: operations.untilAnswered(), missed: 'a client was still waiting' });
+  },
+
+  pause: ({ processes }, [node]) => processes.stop(node, 'pause'),
+  resume: ({ processes }, [node]) => processes.bringBack(node),
+  crash: ({ processes }, [node]) => processes.stop(node, 'kill'),
+  losePower: ({ processes }, [node]) => processes.stop(node, 'power'),
+
+  async restart({ processes }, [node]) {
+    if (processes.faultOf(node) === 'pause') throw new Stall(`${node} is paused`);
+    if (!processes.faultOf(node)) await processes.stop(node, 'kill');
+    await processes.bringBack(node);
+  },
+
+  async slowDisk({ stage, processes }, [node]) {
+    await stage.lift();
+    await processes.slowDisk(node, SLOW_SYNC_MS);
+  },
+
+  async demote({ stage, processes }, [node]) {
+    await stage.lift();
+    if (!(await processes.remove(node, 'learner'))) throw new Stall('the cluster has not made it a learner');
+  },
+
+  async remove({ stage, processes, commonIndex }, [leader, node]) {
+    const own = stage.view.of(leader);
+    const { lastIndex } = own;
+    if (stage.view.leader !== leader) throw new Stall(`${leader} does not lead`);
+    await stage.steer([]);
+    void processes.remove(node);
+    // A correct leader may refuse, unless all its entries are committed.
+    const mustBegin = lastIndex === commonIndex && own.electedAt < commonIndex;
+    const wait = mustBegin
+      ? { missed: `${leader} sent no entry for the change`, withinUs: stage.context.patienceUs / 8 }
+      : { withinUs: 2 * REACTION_US };
+    await stage.watch({ goal: () => own.lastIndex > lastIndex, ...wait });
+  },
+};
+
+/** The text with the nodes' names in place of their roles. */
+function withNames(text: string, cast: readonly NodeId[]): string {
+  return text.replace(/\bS(\d)\b/gi, (role, digit) => cast[Number(digit) - 1] ?? role);
+}
+
+/**
+ * @param cast the node of each role
+ * @throws Stall
+ */
+export async function playStep(actor: Actor, step: RaftStep, cast: readonly NodeId[]): Promise<void> {
+  actor.stage.step = withNames(step.text, cast);
+  // Nothing must pass between two steps, not even while a node crashes.
+  if (['pause', 'resume', 'crash', 'losePower', 'restart'].includes(step.verb)) await actor.stage.steer([]);
+  await STEPS[step.verb](actor, step.roles.map((role) => cast[role]) as unknown as Cast, step);
+}
