@@ -54,13 +54,39 @@ const CAMPAIGN_FOLDERS = [
   'strategies',
 ];
 
-const campaignLayers = CAMPAIGN_FOLDERS.map((folder, index) => ({
-  name: `campaign-${folder}-imports-down`,
-  comment: `src/campaign/${folder} may import only the folders below it (src/campaign/README.md).`,
-  severity: 'error',
-  from: { path: `^src/campaign/${folder}/` },
-  to: { path: '^src/campaign/', pathNot: `^src/campaign/(${CAMPAIGN_FOLDERS.slice(0, index + 1).join('|')})/` },
-}));
+/** The folders of src/run in the order of a run. Each may import only those before it. */
+const RUN_FOLDERS = [
+  'catalogue',
+  'plan',
+  'record',
+  'checks',
+  'context',
+  'cluster',
+  'load',
+  'faults',
+  'ending',
+  'execution',
+  'recordings',
+  'diagnosis',
+];
+
+/** The rules for a room that consists of these folders, from bottom to top. */
+const folderLayers = (room, folders) => [
+  ...folders.map((folder, index) => ({
+    name: `${room}-${folder}-imports-down`,
+    comment: `Of src/${room}, ${folder} may import only ${folders.slice(0, index).join(', ') || 'itself'} (src/${room}/README.md).`,
+    severity: 'error',
+    from: { path: `^src/${room}/${folder}/` },
+    to: { path: `^src/${room}/`, pathNot: `^src/${room}/(${folders.slice(0, index + 1).join('|')})/` },
+  })),
+  {
+    name: `${room}-has-its-folders`,
+    comment: `Each file of src/${room} belongs in one of the folders that src/${room}/README.md lists.`,
+    severity: 'error',
+    from: {},
+    to: { path: `^src/${room}/`, pathNot: `^src/${room}/(${folders.join('|')})/` },
+  },
+];
 
 /** The parts of src/campaign/planner from bottom to top. Each may import only those before it. */
 const PLANNER_PARTS = [
@@ -93,15 +119,9 @@ const FRONT_DOOR = ['^assay/plugin$', '^(dist/)?src/systems/plugin/index\\.'];
 module.exports = {
   forbidden: [
     ...layers,
-    ...campaignLayers,
+    ...folderLayers('run', RUN_FOLDERS),
+    ...folderLayers('campaign', CAMPAIGN_FOLDERS),
     ...plannerLayers,
-    {
-      name: 'campaign-has-its-folders',
-      comment: 'Each file of src/campaign belongs in one of the folders that src/campaign/README.md lists.',
-      severity: 'error',
-      from: {},
-      to: { path: '^src/campaign/', pathNot: `^src/campaign/(${CAMPAIGN_FOLDERS.join('|')})/` },
-    },
     {
       name: 'spec-stands-alone',
       comment:
