@@ -34,9 +34,10 @@ const FORMS: readonly RegExp[] = [
   // A hash of a password, as in /etc/shadow.
   /:(\$(?:[156y]|2[aby]|apr1)\$[\w./$=]{20,})/dg,
   /(?<!\S)(?:-u|--user)[ =][\w.-]+:((?!\d+\b)(?=[a-z]*[^a-z\s"'])[^\s"']{6,})/dg,
-  // A user of Redis, and one in a JAAS file of ZooKeeper or Kafka.
-  /\b(?:user|setuser) \S{1,80} (?:\S{1,80} ){0,20}?>([^\s"'=]{4,200})/dgi,
-  /\buser_(?!(?:id|name|agent)\b)\w{1,80}="([^"\n]{1,200})"(?=;|[ \t]*\r?\n|\s+user_)/dg,
+  // A user of Redis. Only its rules may come before a password, or else `>` is a shell's.
+  / >(?<=\b(?:set)?user \S{1,80} (?:(?:on|off|(?:all|reset|no|clear|sanitize|skip)[a-z-]{0,20}|[~%&+#<>(]\S{1,200}|-[@a-z]\S{2,80}) ){0,20}>)(?!\/dev\/|=)([^\s"']{4,200})/dgi,
+  // A user in a JAAS file of ZooKeeper or Kafka.
+  /\buser_(?!(?:id|name|agent)\b)\w{1,80}="([^"\n]{1,200})"(?:(?=;|\s+user_)|(?<=LoginModule.{0,4000}))/dgs,
   /(?:hooks\.slack\.com\/services|discord(?:app)?\.com\/api\/webhooks)\/([\w/-]{8,200})/dg,
 ];
 
@@ -56,7 +57,7 @@ const SETTINGS: readonly RegExp[] = [
   `${NAME}(?=\\\\?["'][ \\t]*:[ \\t]*(?<bare>\\d{4,80})\\b)`,
   `${NAME}(?=:[ \\t]*[|>][+-]?\\r?\\n[ \\t]{1,80}(?<bare>\\S[^\\r\\n]{0,4000}))`,
   // Name and value in fields of their own, as in Kubernetes and in XML.
-  `\\b(?:name|key)\\W{1,4}(?<name>[\\w.-]{2,80})(?=(?:</name>)?[\\s"',<]{1,80}value\\W{1,4}?(?<bare>[^\\s"'<>:=][^\\s"'<]{0,4000}))`,
+  `\\b(?:name|key)\\W{1,4}(?<name>[\\w.-]{2,80})(?=(?:</name>)?[\\s"',<]{1,80}value["':=> ]{1,4}?(?<bare>[^\\s"'<>:=][^\\s"'<]{0,4000}))`,
   '<(?<name>[\\w.-]{2,80})>(?<bare>[^<\\s]+)</',
 ].map((source) => new RegExp(source, 'dgm'));
 

@@ -20,6 +20,9 @@ const PUBLIC_TOKEN = /initial (cluster )?token$/;
 /** Such as `range_key` and `startKey`: a key of the store. */
 const OF_STORE = /^(range|start|end|first|last|next|min|max|primary|partition|sort|row|cache|idempotency)$/;
 
+/** Such as `86400`, `1h30m` and `64KiB`. */
+const QUANTITY = /^-?\d[\d.]*(([nuµm]?s|[mhdw])(\d[\d.]*(m?s|[mh]))*|[kmg]i?b?)?$/i;
+
 /** Switches, names of methods, and what stands in for a value. */
 const NO_VALUE =
   /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt(,.*)?|string|[01]|\W+|x+|<.*>|\[.*\]|%\w|\$[({]?[A-Z_a-z]\w*[)}]?|\$\{.*\}|\{\{.*|secret\(\w+\)?)$/is;
@@ -46,8 +49,9 @@ export function isSecretSetting(name: string, value: string): boolean {
   const isCount = !before && /^(pass|secrets|passwords|credentials)$/.test(last) && /^\d+$/.test(value);
   if (PASSWORD.test(last)) return !isCount;
   if (words.some((word) => NOT_SECRET.test(word)) || PUBLIC_TOKEN.test(words.join(' '))) return false;
-  // A variable may say last whose password it is, as `DB_PASSWORD_ADMIN` does.
-  if (/^([A-Z\d]+_)*(PASSWORD|PASSWD|SECRET)_[A-Z\d]+$/.test(name) && /^[a-z].{5}/i.test(value)) return true;
+  // A variable may say last whose password it is, as `DB_PASSWORD_ADMIN` does. `SECRET_TTL` has a quantity.
+  if (/^([A-Z\d]+_)*(PASSWORD|PASSWD|SECRET)_[A-Z\d]+$/.test(name) && value.length >= 6 && !QUANTITY.test(value))
+    return true;
   if (before !== undefined && /^(pwd|pw)$/.test(last)) return true;
   if (last === 'key' && KIND_OF_KEY.test(before ?? '')) return true;
   // A lock's token is a number.

@@ -57,6 +57,10 @@ describe('a setting', () => {
     expect(isSecretSetting('APP_KEY', `base64:${RANDOM}`)).toBe(true);
   });
 
+  it('that says last whose password it is may begin with a digit', () => {
+    expect(isSecretSetting('DB_PASSWORD_ADMIN', '4-made-up')).toBe(true);
+  });
+
   it('is a secret although its value begins like the name of a method', () => {
     expect(isSecretSetting('JWT_SECRET', 'jwt-made-up')).toBe(true);
   });
@@ -87,6 +91,7 @@ describe('a text', () => {
     'password: |-\n  %\nport: 1',
     'user app on ~* >% +@all',
     'Server { DigestLoginModule required user_admin="%"; };',
+    'sasl.jaas.config=PlainLoginModule required \\\n  user_admin="%" \\\n  serviceName="kafka";',
     'POST https://hooks.slack.com/services/%',
   ])('loses the secret in %s', (form) => {
     expect(hideSecrets(form.replace('%', 'made-up-1'))).toBe(form.replace('%', '***'));
@@ -102,9 +107,17 @@ describe('a text', () => {
     'put key=k1 value=17 by user app -> n2',
     '{"token": 170001, "name": "n1", "value": "abcdef"}',
     'request user_id="17";',
+    'user_home="/var/lib/app"\n',
+    'mysql --user root -e status >status.log',
+    'id --user app >/dev/null',
+    '<name>db.password</name><value></value>',
     'expected "-----BEGIN PRIVATE KEY-----"',
   ])('stays as it is: %s', (text) => {
     expect(hideSecrets(text)).toBe(text);
+  });
+
+  it('loses each password of a user of Redis', () => {
+    expect(hideSecrets('user app on >made-up-1 >ab=made-up ~*')).toBe('user app on >*** >*** ~*');
   });
 
   it('loses a password that JSON has as a number', () => {
