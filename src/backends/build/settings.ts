@@ -17,12 +17,20 @@ export function hashOfSettings(system: System, options: Record<string, unknown>)
   ]);
   return hashOfValue([
     text.replaceAll(process.cwd(), '.').replace(/(?<![\w./])\/[\w.@+/-]+/g, (path) => basename(path)),
-    hashesOfSettingsFilesIn(text),
+    hashesOfSettingsFiles(pathsIn(text)),
   ]);
 }
 
-/** Joins the hashes of the files of settings whose paths a text has. */
-export function hashesOfSettingsFilesIn(text: string): string {
-  const paths = text.match(/[\w.@+/-]+/g) ?? [];
+/** Joins the hashes of the files of settings that options name, by a whole value or within one. */
+export function hashesOfNamedSettings(options: Record<string, unknown>): string {
+  const values = Object.values(options).map(String);
+  return hashesOfSettingsFiles([...values, ...pathsIn(JSON.stringify(options))]);
+}
+
+function pathsIn(text: string): string[] {
+  return text.match(/[\w.@+/-]+/g) ?? [];
+}
+
+function hashesOfSettingsFiles(paths: readonly string[]): string {
   return paths.map((path) => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '')).join('');
 }

@@ -2,7 +2,7 @@
 import { buildPartsOf, type CodeHashes, hashOfBuild } from '../../backends/build/build.js';
 import { hashOfValue, memoizeByFile } from '../../backends/build/file-hashes.js';
 import { importedModulesOf } from '../../backends/build/modules.js';
-import { hashesOfSettingsFilesIn, hashOfSettings } from '../../backends/build/settings.js';
+import { hashesOfNamedSettings, hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -45,7 +45,7 @@ export async function buildOfCampaign(given: Certified, catalogue: Catalogue): P
  */
 export async function hashOfHarness(given: Omit<Certified, 'backends'>, catalogue: Catalogue): Promise<string> {
   const parts = await buildOfCampaign({ ...given, backends: [] }, catalogue);
-  const named = hashesOfSettingsFilesIn(JSON.stringify(given.systemOptions));
+  const named = hashesOfNamedSettings(given.systemOptions);
   return hashOfValue([hashOfBuild(parts), named, assayBuild().hash]).slice(0, 16);
 }
 

@@ -7,8 +7,8 @@ import { temporaryFolder } from '../../../support/program.js';
 
 const catalogue = await loadCatalogue(undefined);
 
-it("the harness changes with the file that maps a node's messages", async () => {
-  const mapping = join(temporaryFolder(), 'mapping.json');
+it.each(['mapping.json', 'my mapping.json', 'größen.json'])('the harness changes with the file %s', async (name) => {
+  const mapping = join(temporaryFolder(), name);
   const hashWith = (ignore: string[]) => {
     writeFileSync(mapping, JSON.stringify({ ignore }));
     return hashOfHarness({ system: 'maelstrom', systemOptions: { bin: '/bin/cat', mapping } }, catalogue);
