@@ -111,7 +111,7 @@ export default defineSystem({
     }),
   async status(requests, node) {
     const reply = await requests.request(node, { method: 'GET', path: '/', headers, timeoutMs: 1000 });
-    if (reply.kind !== 'answered') return { up: false };
+    if (reply.kind !== 'answered' || reply.status !== 200) return { up: false };
     const { leader, ...state } = statusSchema.parse(reply.body);
     return { up: true, ...state, ...(leader !== undefined && { leader }) };
   },
