@@ -104,7 +104,8 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     [230, { crashes: [], checks: ['unknown'] }],
   ])('does not pass if %i MB of log follow the report of a sanitizer', async (megabytes, expected) => {
     const usual = fragileServer.node as ContainerNode;
-    const flood = `yes $(printf %010000d 0) | head -n ${100 * megabytes}`;
+    // It opens the output anew, because the server has made the inherited one non-blocking.
+    const flood = `yes $(printf %010000d 0) | head -n ${100 * megabytes} >/dev/stdout`;
     const script = `echo 'log.c:7:9: runtime error: division by zero'; until [ -e /tmp/go ]; do sleep 0.1; done; ${flood}; touch /tmp/done`;
     const node: ContainerNode = {
       ...usual,

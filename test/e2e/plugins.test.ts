@@ -17,8 +17,8 @@ it('a certification names its plugins on its page and in its certificate', async
   const flags = ['--backend', 'sim', '--varied-runs', '0', '--rate', '2', '--nodes', '3', '--jobs', '1'];
   const { stdout, exitCode } = await assay(folder, ['certify', 'mine', ...flags, '--seed', '1', '--json']);
   const { id, verdict } = JSON.parse(stdout);
-  // So few operations are too little evidence.
-  expect([verdict, exitCode]).toEqual(['unknown', 2]);
+  // At so low a rate, it has to add runs for its evidence.
+  expect([verdict, exitCode]).toEqual(['valid', 0]);
   expect(readdirSync(join(folder, 'results', id))).toEqual(expect.arrayContaining(['campaign.json', 'junit.xml']));
   for (const file of ['campaign.html', 'certificate.txt']) {
     const text = readFileSync(join(folder, 'results', id, file), 'utf8');

@@ -38,7 +38,7 @@ it('each documented command line has only flags of its command, or of a built-in
 });
 
 it.each([
-  ['--nemesis', [...nemeses.values()]],
+  ['--nemesis', [{ name: 'none' }, ...nemeses.values()]],
   ['--workload', [...workloads.values(), ...[...systems.values()].flatMap(ownWorkloadsOf)]],
 ])('each documented %s names a built-in plugin, or one that the manual creates', (flag, plugins) => {
   const namesIn = (codes: Iterable<string>, pattern: RegExp): string[] =>

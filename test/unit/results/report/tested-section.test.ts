@@ -151,7 +151,7 @@ it('a hunt shows which standard scenarios ran, and why the others did not', asyn
   expect(lists.map(([, heading, first]) => `${heading}: ${first}`)).toEqual([
     expect.stringMatching(/^\d never ran: the hunt ended first: a paused leader$/),
     '1 ran: a kill of all nodes',
-    expect.stringMatching(/^\d never ran: not possible here: a cut-off leader$/),
+    expect.stringMatching(/^\d+ never ran: not possible here: a cut-off leader$/),
   ]);
 });
 
