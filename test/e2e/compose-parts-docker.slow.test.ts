@@ -111,9 +111,8 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
   it('replays from an archive, with the tools that it was lent', async () => {
     const { folder } = await run(KILL_ALL);
     await assay(folder, ['replay', 'latest', '--pack', 'run.tar.gz']);
-    expect((await assay(temporaryFolder(), ['replay', join(folder, 'run.tar.gz'), '--trust'])).all).toContain(
-      'to the byte',
-    );
+    const replay = ['replay', join(folder, 'run.tar.gz'), '--trust', '--secrets', folder];
+    expect((await assay(temporaryFolder(), replay)).all).toContain('to the byte');
   });
 
   it('keeps the nodes of a command line from before faults struck all servers', async () => {
