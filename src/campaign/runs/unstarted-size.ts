@@ -1,4 +1,6 @@
 // A campaign chooses sizes of cluster that the user never asked for. A system that cannot start in one has broken no promise.
+import { CRASHES_CHECK } from '../../checkers/crashes.js';
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { count } from '../../core/kernel/count.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictSentences } from '../../results/verdict/findings.js';
@@ -8,9 +10,13 @@ import { performTrial } from '../../run/execution/trial.js';
 import type { RunRequest } from './run-request.js';
 import { type RunSummary, summaryOfUnstarted } from './run-summary.js';
 
+/** The checks that a cluster fails by not starting. One that fails another has started, even if it served nobody. */
+const FAILED_BY_NO_START: readonly string[] = [CRASHES_CHECK, ...LIVENESS_CHECKS];
+
 /** Whether the size that the campaign chose may be why the run served nobody. */
-export function maySizeBeAtFault({ usualCluster, options }: RunRequest, { counts }: RunRecord): boolean {
-  return usualCluster !== undefined && usualCluster.nodes !== options.nodes && counts.ok === 0;
+export function maySizeBeAtFault({ usualCluster, options }: RunRequest, { counts, checks }: RunRecord): boolean {
+  if (usualCluster === undefined || usualCluster.nodes === options.nodes || counts.ok > 0) return false;
+  return checks.every(({ checker, verdict }) => verdict !== 'invalid' || FAILED_BY_NO_START.includes(checker));
 }
 
 /**

@@ -5,12 +5,14 @@ import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import type { SearchEnvironment, SearchOptions } from '../../../src/campaign/loop/search.js';
 import { Suite } from '../../../src/campaign/planner/suite.js';
 import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
+import { maySizeBeAtFault } from '../../../src/campaign/runs/unstarted-size.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import { PROFILES } from '../../../src/campaign/strategies/certify/profiles.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';
+import { run } from '../../../src/library.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import raft from '../../../src/systems/raft.js';
@@ -167,6 +169,19 @@ describe('a size in which the cluster does not start', () => {
     const { record } = await certify(ANY_SIZE, await smallEnvironment({ catalogue }));
     expect(record).toMatchObject({ verdict: 'valid', finished: true });
     expect(untestedSizes(record)).toEqual(NOT_TESTED);
+  });
+
+  it('does not excuse a rule that broke before the first success', async () => {
+    const record = await run({
+      ...RAFT,
+      nodes: 4,
+      systemOptions: { mutant: 'persist-ack-before-fsync' },
+      timeLimitMs: 2000,
+    });
+    const request = { options: record.options, usualCluster: { ...record.options, nodes: 3 } } as RunRequest;
+    const unserved = { ...record, counts: { ...record.counts, ok: 0 } };
+    expect([record.verdict, maySizeBeAtFault(request, unserved)]).toEqual(['invalid', false]);
+    expect(maySizeBeAtFault(request, { ...unserved, checks: [] })).toBe(true);
   });
 
   it('leaves its cases not reached, with the reason', async () => {
