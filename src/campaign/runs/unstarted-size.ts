@@ -1,4 +1,5 @@
 // A campaign chooses sizes of cluster that the user never asked for. A system that cannot start in one has broken no promise.
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { CRASHES_CHECK } from '../../checkers/crashes.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { count } from '../../core/kernel/count.js';
@@ -11,7 +12,7 @@ import type { RunRequest } from './run-request.js';
 import { type RunSummary, summaryOfUnstarted } from './run-summary.js';
 
 /** The checks that a cluster fails by not starting. One that fails another has started, even if it served nobody. */
-const FAILED_BY_NO_START: readonly string[] = [CRASHES_CHECK, ...LIVENESS_CHECKS];
+const FAILED_BY_NO_START: readonly string[] = [CRASHES_CHECK, ASSERTIONS_CHECK, ...LIVENESS_CHECKS];
 
 /** Whether the size that the campaign chose may be why the run served nobody. */
 export function maySizeBeAtFault({ usualCluster, options }: RunRequest, { counts, checks }: RunRecord): boolean {

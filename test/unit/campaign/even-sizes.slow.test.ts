@@ -181,7 +181,10 @@ describe('a size in which the cluster does not start', () => {
     const request = { options: record.options, usualCluster: { ...record.options, nodes: 3 } } as RunRequest;
     const unserved = { ...record, counts: { ...record.counts, ok: 0 } };
     expect([record.verdict, maySizeBeAtFault(request, unserved)]).toEqual(['invalid', false]);
-    expect(maySizeBeAtFault(request, { ...unserved, checks: [] })).toBe(true);
+    for (const checker of ['crashes', 'own-assertions']) {
+      const checks = record.checks.map((check) => ({ ...check, checker }));
+      expect(maySizeBeAtFault(request, { ...unserved, checks }), checker).toBe(true);
+    }
   });
 
   it('leaves its cases not reached, with the reason', async () => {
