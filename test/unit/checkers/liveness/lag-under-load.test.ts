@@ -79,7 +79,9 @@ it('a long lag in an idle cluster is reported as not checked, unless a fault exp
     isPartial: true,
     summary: expect.stringContaining('n3 stayed at commit index 1 for more than 30'),
   });
-  expect(rowsOf({ checks: [idle(56)] })['Catch-up']).toMatch(/^partly: 1 run; a lag was not checked: from .* n3 stayed /);
+  expect(rowsOf({ checks: [idle(56)] })['Catch-up']).toMatch(
+    /^partly: 1 run; a lag was not checked: from .* n3 stayed /,
+  );
   expect(idle(20).caveat).toBeUndefined();
   const [inject, heal] = paused(2, 57);
   expect(idle(56, { ...inject, timeUs: 55e6 }, heal).caveat).toBeUndefined();
