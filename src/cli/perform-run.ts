@@ -3,7 +3,6 @@ import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
-import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { RunEnvironment } from '../run/context/environment.js';
 import { executeRun } from '../run/execution/execute-run.js';
 import { longerRun } from '../run/plan/longer-run.js';
@@ -15,19 +14,7 @@ import type { Session } from './session.js';
 
 type Stored = Omit<RunEnvironment, 'signal' | 'onProgress'> & { readonly store: ResultsStore };
 
-/** Executes a run with live progress, prints its verdict and sets the exit code: for `assay run`. */
-export async function performRun(
-  options: RunOptions,
-  catalogue: Catalogue,
-  store: ResultsStore,
-  session: Session,
-): Promise<RunRecord> {
-  const record = await runAndPrint(options, { catalogue, store }, session);
-  session.printJson(record);
-  return record;
-}
-
-/** Like {@link performRun}, but leaves the JSON document to the caller. */
+/** Executes a run with live progress, prints its verdict and sets the exit code. The caller prints the JSON document. */
 export async function runAndPrint(options: RunOptions, environment: Stored, session: Session): Promise<RunRecord> {
   const record = await runWithProgress(options, environment, session);
   printVerdict(record, environment, session);

@@ -31,7 +31,7 @@ import { newSystemOptions } from '../flags/system-flags.js';
 import { badValueError, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { verboseFlag } from '../flags/verbose-flag.js';
 import { loadPlugins } from '../load-plugins.js';
-import { performRun, runAndPrint, runUntilConclusive } from '../perform-run.js';
+import { runAndPrint, runUntilConclusive } from '../perform-run.js';
 import type { Session } from '../session.js';
 
 interface RunFlags extends LoadFlags {
@@ -244,13 +244,10 @@ async function performScenario(
   if (cases.length > 0) {
     const { performCases } = await import('../perform-cases.js');
     await performCases({ cases, givenOptions, seed, withFlags }, { catalogue, store }, session);
-  } else
-    await performRun(
-      withFlags(await drawNamedScenario(name, givenOptions, catalogue, seed)),
-      catalogue,
-      store,
-      session,
-    );
+  } else {
+    const options = withFlags(await drawNamedScenario(name, givenOptions, catalogue, seed));
+    session.printJson(await runAndPrint(options, { catalogue, store }, session));
+  }
 }
 
 function withPlace(text: string, earlier: readonly string[] | undefined): string[] {
