@@ -11,7 +11,7 @@ import { performTrial } from '../../run/execution/trial.js';
 import type { RunRequest } from './run-request.js';
 import { type RunSummary, summaryOfUnstarted } from './run-summary.js';
 
-/** The checks that a cluster fails by not starting. One that fails another has started, even if it served nobody. */
+/** A cluster that cannot start may fail these checks. If it fails any other, it has started, even if it served nobody. */
 const FAILED_BY_NO_START: readonly string[] = [CRASHES_CHECK, ASSERTIONS_CHECK, ...LIVENESS_CHECKS];
 
 /** Whether the size that the campaign chose may be why the run served nobody. */

@@ -101,7 +101,7 @@ export const checkResultSchema = z.object({
   reason: z.enum(DOUBT_REASONS).optional(),
   isSafety: z.boolean().optional(),
   isPartial: z.boolean().optional(),
-  /** What a check lacked that is unknown, or has not judged everything. Absent: its summary says so. */
+  /** Why the check is unknown, or has not judged everything. If absent, the summary gives the reason. */
   lacks: z.string().optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
