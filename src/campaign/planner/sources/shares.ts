@@ -27,10 +27,14 @@ export interface Shares extends Pick<SharedSource, 'name' | 'cost' | 'isOrdered'
 /** The sources that `--without` can name. The manual describes each. */
 // biome-ignore format: a table
 export const SHARES: readonly Shares[] = [
+  // Many released bugs need faults that overlap, and nobody can write all pairs.
   { name: STORMS,               episodes: 24, runs: 4, cost: 2, riders: false, of: storms },
+  // Others need three or more faults at particular nodes.
   { name: 'compound-faults',    episodes: 24, isOrdered: true },
   { name: LOT_SOURCE,           episodes: 8,  runs: 2, cost: 5, of: stepsByLot },
+  // Watches and leases use other code than registers do, and the usual load has too few of their operations.
   { name: 'other-workloads',    episodes: 12, isOrdered: true, of: sessionScenarios },
+  // In an episode of its own, the data-loss check comes before a later write hides the damage of a race.
   { name: 'thread-pauses',      episodes: 2,  isOrdered: true },
   { name: 'lagging-nodes',      episodes: 2 },
   { name: 'leader-changes',     episodes: 2 },
@@ -40,6 +44,7 @@ export const SHARES: readonly Shares[] = [
   { name: 'many-faults',        episodes: 1 },
   { name: 'bad-disks',          episodes: 1 },
   { name: 'bad-networks',       episodes: 1 },
+  // Other episodes seldom have two updates in flight.
   { name: 'busy-load',          episodes: 1 },
   { name: 'largest-cluster',    episodes: 5,  of: largestCluster },
   { name: 'single-node',        episodes: 2,  cost: 0.5, of: singleNode },
