@@ -268,6 +268,20 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     expect(await shown(timeline)).toEqual(whole);
   });
 
+  it('keeps the selection in view while it zooms', async () => {
+    const { page } = await openRun(DETAILED);
+    await page.getByRole('button', { name: 'Show on the timeline' }).first().click();
+    const selected = await page.locator('.inspector h3').first().textContent();
+    const selectedUs = Number(/[\d.]+/.exec(selected ?? '')?.[0]) * 1e6;
+    for (let presses = 0; presses < 2; presses++) {
+      await timelineOf(page).press('+');
+      await page.getByRole('button', { name: 'Zoom in' }).click();
+    }
+    const { fromUs, toUs } = await shown(timelineOf(page));
+    // The inspector rounds to milliseconds.
+    expect([fromUs - 500 <= selectedUs, selectedUs <= toUs + 500]).toEqual([true, true]);
+  });
+
   it('lets the page scroll past the timeline until the reader clicks the timeline', async () => {
     const { page } = await openRun({ verdict: 'valid', seconds: 20 });
     const timeline = timelineOf(page);

@@ -23,6 +23,8 @@ export interface Finding {
   readonly others: readonly Anomaly[];
   /** How often it happened. A checker of traces describes only the first few, and counts all in its facts. */
   readonly times: number;
+  /** Whether `times` counts only what the checker lists. Most list the first few, or stop at the first of each key. */
+  readonly isLowerBound?: boolean;
 }
 
 /**
@@ -39,11 +41,18 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
       return [...kinds.values()].map((alike): Finding => {
         const [anomaly, ...others] = sortByTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
         const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
-        return { checker, anomaly, others, times: Math.max(alike.length, typeof counted === 'number' ? counted : 0) };
+        return typeof counted === 'number'
+          ? { checker, anomaly, others, times: Math.max(alike.length, counted) }
+          : { checker, anomaly, others, times: alike.length, isLowerBound: true };
       });
     },
   );
   return sortByTime(findings, ({ anomaly }) => anomaly);
+}
+
+/** "74 times", "at least 3 times". With `isBesideFirst`: "at least 2 more times". */
+export function describeTimes({ times, isLowerBound }: Finding, { isBesideFirst = false } = {}): string {
+  return `${isLowerBound ? 'at least ' : ''}${isBesideFirst ? count(times - 1, 'more time') : count(times, 'time')}`;
 }
 
 type Judged = Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'> & Partial<Pick<RunRecord, 'options'>>;

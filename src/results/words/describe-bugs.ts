@@ -78,8 +78,9 @@ function excuseOf(reason: string): string {
 export function describeBug(news: BugUpdate, { news: all }: BugsState): string[] {
   const { name, firstSeen, lastSeen, fixed, reason, splitFrom, notes } = news;
   const byNeeds = groupBy(symptomsOf(news), ({ needs }) => enumerated(needs.map((need) => NEEDS[need] ?? need)));
-  const symptoms = [...byNeeds].map(
-    ([needs, alike]) => `${enumerated([...new Set(alike.map(nameOf))])} ${needs ? `with ${needs}` : 'without a fault'}`,
+  const named = [...byNeeds].map(([needs, alike]) => ({ needs, names: [...new Set(alike.map(nameOf))] }));
+  const symptoms = named.map(
+    ({ needs, names }) => `${enumerated(names)} ${needs ? `with ${needs}` : 'without a fault'}`,
   );
   const parts = all.filter(({ partOf }) => partOf === name).map((part) => part.name);
   const seen = [`First seen ${describeMoment(firstSeen)}`];
@@ -87,7 +88,7 @@ export function describeBug(news: BugUpdate, { news: all }: BugsState): string[]
   if (fixed) seen.push(`fixed ${describeMoment(fixed)}`);
   return [
     reason === ON_MAIN_BRANCH ? reason : reason && `Accepted: ${reason.replace(/(?<![.!?])$/, '.')}`,
-    `It shows as ${symptoms.join('; ')}.${symptomsOf(news).length > 1 ? ' Assay infers that these have the same cause.' : ''}`,
+    `It shows as ${symptoms.join('; ')}.${named.flatMap(({ names }) => names).length > 1 ? ' Assay infers that these have the same cause.' : ''}`,
     parts.length > 0 &&
       `It is grouped with ${enumerated(parts)}. Assay infers that they are one bug, because one change fixed them.`,
     splitFrom &&

@@ -1,11 +1,13 @@
 import { type FileOperation, parseFileOperation } from '../../core/ports/file-operations.js';
 import { withoutParameters, wordsOf } from '../../core/ports/function-names.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
+import { hasRun } from '../store/function-coverage.js';
 
 const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
 const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
 const TEMPORARY = /\.te?mp(\/|$)/;
 const INSTALLS = /\b(install|handle) (full )?snapshot$/;
+const MAKES_OR_SENDS = /\b(take|create|make|build|save|write|persist|send)( \w+)? snapshot\b/;
 const SNAPSHOT_SENT = /^snapshot installed|behind the leader's snapshot/;
 
 /**
@@ -32,6 +34,9 @@ export function describeLimits({
     ) ?? [];
   // The nodes' messages and traces are better evidence than names.
   const reached = (point: RegExp) => reach?.classes.some(({ name, times }) => times > 0 && point.test(name));
+  const hasSnapshotCodeRun = functions?.functions.some(
+    (each) => hasRun(each) && MAKES_OR_SENDS.test(wordsOf(withoutParameters(each.name))),
+  );
   const gaps = [
     hasLog &&
       !namesAny(ofLastingFiles, OF_LOG) &&
@@ -41,9 +46,10 @@ export function describeLimits({
         installers.every(({ reach }) => reach === 'never') &&
         'no snapshot installation (no function with such a name was seen to run)'
       : !reached(/snapshot/i) &&
+        !hasSnapshotCodeRun &&
         hasLog &&
         !namesAny(changes, OF_SNAPSHOT) &&
-        'no snapshot (no running node created a file that is named like one)',
+        'no snapshot being taken (no running node created a file that is named like one)',
   ].filter(Boolean);
   if (gaps.length === 0) return undefined;
   return `The simulator saw ${gaps.join(', and ')}. To test that code, give the nodes smaller limits, such as the size of a log file or the entries kept after a snapshot.`;

@@ -1,10 +1,9 @@
-/** Expands a collapsed section when a link such as `#checks` leads to it, and all of them while the page is printed. */
+/** Expands the folds around the target of a link such as `#checks`, and all sections while the page is printed. */
 export function wireFolds(): void {
   const openTarget = () => {
     const target = document.getElementById(location.hash.slice(1));
-    const fold = target?.querySelector<HTMLDetailsElement>(':scope > .fold') ?? target?.closest('details');
-    if (!fold) return;
-    fold.open = true;
+    let fold = target?.querySelector<HTMLDetailsElement>(':scope > .fold') ?? target?.closest('details');
+    for (; fold; fold = fold.parentElement?.closest('details')) fold.open = true;
     target?.scrollIntoView({ behavior: 'instant' });
   };
   openTarget();

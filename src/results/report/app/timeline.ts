@@ -13,7 +13,7 @@ import { wirePointer } from './pointer.js';
 import { type SelectableEvents, selectableEventsOf } from './run-events.js';
 import { controlsHelp, toolbar } from './toolbar.js';
 import { Tooltip } from './tooltip.js';
-import { inspectedTimeOf, type TimelineItem, type TimelineState } from './track.js';
+import { inspectedTimeOf, type TimelineItem, type TimelineState, zoomAnchorOf } from './track.js';
 import { TrackCanvas } from './track-canvas.js';
 import { fragmentOf, parseFragment } from './url-state.js';
 import { Viewport } from './viewport.js';
@@ -279,7 +279,6 @@ export class Timeline {
   /** Handles a key press. Returns false if the key has no binding. */
   private pressed(key: string): boolean {
     const { viewport } = this.scene;
-    const middle = viewport.middleUs;
     switch (key) {
       case 'ArrowLeft':
         viewport.pan(-viewport.spanUs / 8);
@@ -289,10 +288,10 @@ export class Timeline {
         return true;
       case '+':
       case '=':
-        viewport.zoom(0.6, middle);
+        viewport.zoom(0.6, zoomAnchorOf(this.scene));
         return true;
       case '-':
-        viewport.zoom(1 / 0.6, middle);
+        viewport.zoom(1 / 0.6, zoomAnchorOf(this.scene));
         return true;
       case '0':
       case 'Home':
@@ -307,7 +306,7 @@ export class Timeline {
         this.openNext(key === 'a' ? this.events.anomalies : this.events.faults);
         return true;
       case 'Enter':
-        this.pin(this.timeHit(middle));
+        this.pin(this.timeHit(viewport.middleUs));
         return true;
       case 'Escape':
         this.pin(undefined);

@@ -1,5 +1,5 @@
 import { button, element } from './dom.js';
-import type { TimelineState } from './track.js';
+import { type TimelineState, zoomAnchorOf } from './track.js';
 
 interface ToolbarActions {
   readonly anomalies: number;
@@ -28,8 +28,8 @@ export function toolbar(
     element(
       'span',
       { class: 'group' },
-      changing('−', 'Zoom out', () => viewport.zoom(2, viewport.middleUs)),
-      changing('+', 'Zoom in', () => viewport.zoom(0.5, viewport.middleUs)),
+      changing('−', 'Zoom out', () => viewport.zoom(2, zoomAnchorOf(scene))),
+      changing('+', 'Zoom in', () => viewport.zoom(0.5, zoomAnchorOf(scene))),
     ),
     element(
       'span',

@@ -78,3 +78,10 @@ export function fitText(context: CanvasRenderingContext2D, text: string, width: 
   while (length > 0 && context.measureText(`${text.slice(0, length)}…`).width > width) length--;
   return length < 2 ? '' : `${text.slice(0, length)}…`;
 }
+
+/** The time that stays in place when a key or a button zooms: that of the selection, if it is in view. */
+export function zoomAnchorOf(scene: TimelineState): number {
+  const { fromUs, toUs, middleUs } = scene.viewport;
+  const momentUs = inspectedTimeOf(scene);
+  return momentUs >= fromUs && momentUs <= toUs ? momentUs : middleUs;
+}

@@ -15,11 +15,11 @@ import {
   shownBugs,
   testedLittle,
 } from '../../words/describe-bugs.js';
-import { commandWords } from '../page/command-words.js';
 import { html, Markup } from '../page/markup.js';
 import { foldedSection, plainSection, type Section } from '../page/section.js';
 import { verdictBadge } from '../page/verdict-badge.js';
 import { readableTime } from '../page/verdict-banner.js';
+import { labelledCommand } from './folded-command.js';
 import { progressPart } from './progress-part.js';
 import { reportUrlOf } from './report-link.js';
 
@@ -106,13 +106,12 @@ function bugPart(news: BugUpdate, bugs: BugsState, linkTo: ResultUrlOf, opensSto
   const { name, state, reason, verdict, runId, replay, bisect } = news;
   const { headline, story = [] } = news.schedules[0] ?? {};
   const report = runId && linkTo(runId, REPORT_FILE);
-  const command = (text: string | undefined) => text && html`<p><code class="pick">${commandWords(text)}</code></p>`;
   return html`<div class="bug"><h3>${verdictBadge(reason ? 'warning' : CELLS[state].tone, describeState(news))}${name}</h3>
 <ol class="strip" aria-label="The nights of ${name}">${bugs.nights.map((night) => cell(night, news))}</ol>
 <p>${headline}${report && html` <a href="${report}">Open the report</a>`}</p>
 <p class="muted">${describeBug(news, bugs).join(' ')}</p>
 <details${opensStory && verdict === 'invalid' ? html` open` : ''}><summary>How it happens</summary><ol class="story">${story.map((step) => html`<li>${step}</li>`)}</ol>
-${command(replay)}${bisect && html`<p class="muted">Git can find the commit that introduced the bug. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${command(bisect)}</details></div>`;
+${replay && labelledCommand('replay this bug', replay)}${bisect && html`<p class="muted">Git can find the commit that introduced the bug. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${bisect && labelledCommand('find the commit', bisect)}</details></div>`;
 }
 
 function cell(night: NightlyResult, { name, splitFrom = name }: BugUpdate): Markup {

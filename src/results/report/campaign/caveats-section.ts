@@ -9,6 +9,7 @@ import {
   describeToReview,
   timesOf,
 } from '../../words/describe-caveats.js';
+import { caveatAnchorOf } from '../anchors.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedSection, type Section } from '../page/section.js';
 import { verdictBadge } from '../page/verdict-badge.js';
@@ -48,5 +49,5 @@ function rowOf(row: CaveatCount, caveats: Caveats): Markup {
   const { title, summary, runId, replay } = row.example;
   const isOfCheck = reason === 'warning' || reason === 'not-judged';
   return html`<tr><th scope="row">${isOfCheck ? verdictBadge(reason) : html`${reason}<div class="checkfacts">${describeMark(reason, expected)}</div>`}</th>
-<td>${describeRunShare(row, caveats)}${message && html`: <code>${message}</code>`}<div class="checkfacts">${runId ? html`<a href="${reportUrlOf(runId)}">${rewordForUsers(title)}</a>` : rewordForUsers(title)}: ${summary}</div>${runId ? undefined : replay && foldedCommand('repeat this run', replay)}</td></tr>`;
+<td>${describeRunShare(row, caveats)}${message && html`: <code>${message}</code>`}<div class="checkfacts">${runId ? html`<a href="${reportUrlOf(runId, caveatAnchorOf(row))}">${rewordForUsers(title)}</a>` : rewordForUsers(title)}: ${summary}</div>${runId ? undefined : replay && foldedCommand('repeat this run', replay)}</td></tr>`;
 }

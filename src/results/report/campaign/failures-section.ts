@@ -7,11 +7,11 @@ import { describeAlsoFound, describeSymptom, describeVariants } from '../../word
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
 import { withoutNpxDownload } from '../../words/stored-command.js';
-import { commandWords } from '../page/command-words.js';
+import { violationAnchorOf } from '../anchors.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedSection, plainSection, type Section } from '../page/section.js';
 import { unusualPart } from '../page/unusual-section.js';
-import { foldedCommand } from './folded-command.js';
+import { foldedCommand, labelledCommand } from './folded-command.js';
 import { reportUrlOf } from './report-link.js';
 
 /** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
@@ -43,10 +43,10 @@ ${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure
 
 function replayPart(command: string): Markup {
   const isShort = withoutNpxDownload(command).startsWith('npx --no assay replay ');
-  return isShort ? html`<code class="pick">${commandWords(command)}</code>` : foldedCommand('repeat this run', command);
+  return (isShort ? labelledCommand : foldedCommand)('repeat this run', command);
 }
 
 function signPart(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): Markup {
   const runId = sign.smallest?.runId;
-  return html`<p>${describeSymptom(sign, cause, record)} ${splitHeadline(sign.headline, Number.POSITIVE_INFINITY).headline}${runId && html` <a href="${reportUrlOf(runId)}">Open its report</a>.`}</p>`;
+  return html`<p>${describeSymptom(sign, cause, record)} ${splitHeadline(sign.headline, Number.POSITIVE_INFINITY).headline}${runId && html` <a href="${reportUrlOf(runId, violationAnchorOf(sign.rule))}">Open its report</a>.`}</p>`;
 }

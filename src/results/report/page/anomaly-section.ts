@@ -1,9 +1,6 @@
-import { count } from '../../../core/kernel/count.js';
 import { checkerStoryOf } from '../../story/checker-story.js';
-import { caveatsOfRun } from '../../verdict/caveats.js';
-import { expectedEffectOf } from '../../verdict/expected-effects.js';
-import { type Finding, findingsOf, shownAtUs, worstFindingsFirst } from '../../verdict/findings.js';
-import { describeExpected, describeMark, describeToReview } from '../../words/describe-caveats.js';
+import { describeTimes, type Finding, findingsOf, shownAtUs, worstFindingsFirst } from '../../verdict/findings.js';
+import { violationAnchorOf } from '../anchors.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUpExchange } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
@@ -15,7 +12,6 @@ import { NARROW_FIGURE, WIDE_FIGURE } from './figure-layout.js';
 import { html, type Markup } from './markup.js';
 import { messagesFigure } from './messages-figure.js';
 import { miniTimeline } from './mini-timeline.js';
-import { foldedSection } from './section.js';
 import { showInTimelineButton } from './show-button.js';
 
 /** How many items the page lists at most: findings after the first, and further anomalies of one finding. */
@@ -31,57 +27,40 @@ type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
 export function anomalySection(view: RunView): Markup | undefined {
   const { checks } = view.run;
   const body = (finding: Finding, isTold = false) => html`${anomalyBody(view, finding, isTold)}
-${othersOf(view, finding.others, finding.times - 1)}`;
+${othersOf(view, finding)}`;
   const [first, ...later] = worstFindingsFirst(view.run);
   if (!first) return undefined;
   const more = later.slice(0, MAX_MORE).map(
-    (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(finding)}</summary>
+    (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(view, finding)}</summary>
 ${body(finding)}</details>`,
   );
   const isTold = view.run.story !== undefined || (view.crashLog && mainCrashOf(view.run)?.anomaly === first.anomaly);
   const unlisted = later.length - more.length;
   return html`<section id="anomaly" aria-labelledby="anomaly-heading">
-<h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : `The ${first.anomaly === findingsOf(checks)[0]?.anomaly ? 'first' : 'worst'} anomaly`} ${kindOf(first)}</h2>
+<h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : `The ${first.anomaly === findingsOf(checks)[0]?.anomaly ? 'first' : 'worst'} anomaly`} ${kindOf(view, first)}</h2>
 ${body(first, isTold)}
 ${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
 ${unlisted > 0 ? html`<p class="muted">${fullListOf(view)} lists ${unlisted} more.</p>` : undefined}
 </section>`;
 }
 
-/** The findings that do not count, each with its reason and its story. */
-export function markedSection(view: RunView): Markup | undefined {
-  const all = view.run.checks.flatMap(({ checker, marked = [] }) =>
-    marked.map(
-      (
-        anomaly,
-      ) => html`<details class="more"><summary>${describeMark(anomaly.reason, expectedEffectOf(checker, anomaly))}: ${anomaly.title} ${kindOf({ checker, anomaly, others: [], times: anomaly.times ?? 1 })}</summary>
-<ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showInTimelineButton(anomalyKey(view, anomaly))}</details>`,
-    ),
-  );
-  if (all.length === 0) return undefined;
-  const caveats = caveatsOfRun(view.run.checks, { title: '' });
-  const gist = [describeToReview(caveats), describeExpected(caveats)].filter(Boolean).join('; ');
-  return foldedSection(
-    { id: 'marked', title: 'Not counted as violations', gist },
-    html`${all.slice(0, MAX_MORE)}
-${all.length > MAX_MORE ? html`<p class="muted">${fullListOf(view)} lists ${all.length - MAX_MORE} more.</p>` : undefined}`,
-  );
-}
-
-function fullListOf({ checked }: RunView): string {
+export function fullListOf({ checked }: RunView): string {
   return checked ? '`assay check --json`' : 'run.json';
 }
 
-/** "raft-safety / VoteOnce, 2 times" */
-function kindOf({ checker, anomaly, times }: Finding): Markup {
-  return html`<span class="kind">${checker} / ${anomaly.kind}${times > 1 ? `, ${count(times, 'time')}` : ''}</span>`;
+/** "raft-safety / VoteOnce, 2 times". Other pages link to the first of each kind. */
+function kindOf({ run }: RunView, finding: Finding): Markup {
+  const { checker, anomaly, times } = finding;
+  const isFirst = worstFindingsFirst(run).find((each) => each.anomaly.kind === anomaly.kind)?.anomaly === anomaly;
+  return html`<span class="kind"${isFirst ? html` id="${violationAnchorOf(anomaly.kind)}"` : undefined}>${checker} / ${anomaly.kind}${times > 1 ? `, ${describeTimes(finding)}` : ''}</span>`;
 }
 
 /** Lists the further anomalies of a kind whose first one is shown in full. */
-function othersOf(view: RunView, others: readonly Anomaly[], times: number): Markup | undefined {
+function othersOf(view: RunView, finding: Finding): Markup | undefined {
+  const { others, times } = finding;
   if (others.length === 0) return undefined;
   const listed = others.slice(0, MAX_MORE);
-  return html`<details class="proof"><summary>The same happened ${count(times, 'more time')}${times > listed.length ? ` (the first ${listed.length} are listed)` : ''}</summary>
+  return html`<details class="proof"><summary>The same happened ${describeTimes(finding, { isBesideFirst: true })}${times - 1 > listed.length ? ` (the first ${listed.length} are listed)` : ''}</summary>
 <ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showInTimelineButton(anomalyKey(view, anomaly))}</li>`)}</ul></details>`;
 }
 
@@ -118,7 +97,7 @@ ${messagesAround(view, anomaly, rows)}`;
 }
 
 /** A step of a story. Lines after the first are quotations, such as a server's log. */
-function storyStep(step: string, button?: Markup): Markup {
+export function storyStep(step: string, button?: Markup): Markup {
   const [first, ...quoted] = step.split('\n');
   return html`${first}${button && html` ${button}`}${quoted.length > 0 ? html`<pre class="quoted">${quoted.join('\n')}</pre>` : undefined}`;
 }

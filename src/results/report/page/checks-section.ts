@@ -3,6 +3,7 @@ import { groupBy } from '../../../core/kernel/maps.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { propertiesOfRun } from '../../properties/table.js';
 import { checkLabelOf, checkNameOf } from '../../verdict/marks.js';
+import { checkAnchorOf } from '../anchors.js';
 import type { RunView } from '../run-view/run-view.js';
 import { camelCaseToWords } from './camel-case.js';
 import { html, type Markup } from './markup.js';
@@ -13,8 +14,12 @@ import { VERDICT_WORDS, verdictBadge } from './verdict-badge.js';
 /** The table of properties, and each checker's verdict with the figures behind it. */
 export function checksSection({ run }: RunView): Markup {
   const properties = propertiesOfRun(run);
+  // Several workloads may have the same checker. A campaign links to the one that has warned.
+  const byWarning = run.checks.toSorted((one, other) => +(other.caveat === 'warning') - +(one.caveat === 'warning'));
+  const isLinked = (check: (typeof byWarning)[number]) =>
+    byWarning.find(({ checker }) => checker === check.checker) === check;
   const rows = run.checks.map(
-    (check) => html`<tr>
+    (check) => html`<tr${isLinked(check) ? html` id="${checkAnchorOf(check.checker)}"` : undefined}>
 <th scope="row">${checkNameOf(check, run.checks)}</th>
 <td class="nowrap">${verdictBadge(checkLabelOf(check))}</td>
 <td>${check.summary}<div class="checkfacts">${Object.entries(check.facts)

@@ -2,6 +2,7 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import { describeEvidence, describeExcused, runsOf } from '../../properties/table.js';
 import { OUTCOMES, type Outcome, type PropertyRow, type PropertyStatus } from '../../store/properties.js';
+import { anchorOf } from '../anchors.js';
 import { html, type Markup } from './markup.js';
 import { foldedSection, Section } from './section.js';
 import { type Mark, verdictBadge } from './verdict-badge.js';
@@ -24,7 +25,7 @@ const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
 
 /** The id of a property's definition on the page. Names are unique in a table, but may differ only in signs. */
 export function definitionIdOf({ name }: Pick<PropertyRow, 'name'>): string {
-  return `property-${encodeURIComponent(name).replaceAll('%20', '_').replaceAll('%', '.')}`;
+  return anchorOf('property', name);
 }
 
 /** Broken properties come first. Undefined if there are no rows. */

@@ -53,7 +53,7 @@ main > .folded { padding: 0; }
 .inspector h3 { margin-right: auto; white-space: nowrap; }
 .inspector input { flex: 0 1 110px; min-width: 0; }
 .inspector .replay { width: auto; color: var(--ink); }
-.inspector .replay code { flex: 1; padding: 4px 8px; font-size: 11px; white-space: pre-wrap; }
+.inspector .replay code { flex: 1; padding: 0 8px; border-block-width: 4px; font-size: 11px; -webkit-line-clamp: none; }
 .inspector .replay button { min-width: 56px; min-height: 24px; padding: 0 6px; font-size: 12px; }
 /* A fixed height keeps a list still while the reader steps through it. */
 .inspector:has(.choosing) .pinned { height: 132px; }

@@ -56,7 +56,9 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .known-bug ins { background: var(--valid-tint); }
 .known-bug del { background: var(--invalid-tint); }
 .replay { display: flex; align-items: stretch; max-width: 100%; width: fit-content; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow: hidden; }
-.replay code { padding: 8px 12px; max-height: 76px; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
+/* A long command shows three whole lines, and the rest when it has the focus. Padding would show a part of the fourth. */
+.replay code { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; padding: 0 12px; border-block: 8px solid transparent; overflow: hidden; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
+.replay code:focus { -webkit-line-clamp: none; outline-offset: -2px; }
 .replay button { border: 0; border-left: 1px solid var(--line); border-radius: 0; min-width: 76px; }
 
 button, select, input[type="search"], input[type="text"], .button {
@@ -120,6 +122,8 @@ mark { background: var(--invalid-tint); color: var(--invalid); font-weight: 600;
 .states .refused .held { border-color: var(--invalid); background: var(--invalid-tint); color: var(--invalid); }
 .mini-actions { display: flex; gap: 8px; flex-wrap: wrap; margin: 0 0 16px; }
 details.more { border-top: 1px solid var(--line); padding: 8px 0; }
+details.more > .story[id], .kind[id], tr[id] { scroll-margin-top: 120px; }
+details.more:has(> :target, > summary :target) > summary, tr:target > * { background: var(--selected); }
 details.more > summary { cursor: pointer; padding: 4px 0; overflow-wrap: anywhere; }
 .reach > summary { font-weight: 600; font-size: 14px; }
 .reach table { margin: 6px 0 10px; }
@@ -232,7 +236,6 @@ footer { color: var(--muted); font-size: 12.5px; }
   .verdict h1 { font-size: 34px; }
   .verdict h1 svg { width: 32px; height: 32px; }
   .headline { font-size: 17px; }
-  .replay code { white-space: pre; }
   .kind { display: block; margin: 6px 0; white-space: normal; overflow-wrap: anywhere; }
   .figures { display: grid; grid-template-columns: 1fr 1fr; gap: 10px 18px; }
   .figures dd { font-size: 18px; }
@@ -264,7 +267,7 @@ footer { color: var(--muted); font-size: 12.5px; }
   h2, h3 { break-after: avoid; }
   figure, tr { break-inside: avoid; }
   .toolbar, .mini-actions, .replay button, .steps [data-copy], nav, .skip { display: none !important; }
-  .replay code { max-height: none; }
+  .replay code { -webkit-line-clamp: none; }
   .crash { max-height: none; white-space: pre-wrap; }
 }
 @media (prefers-reduced-motion: no-preference) { html { scroll-behavior: smooth; } }

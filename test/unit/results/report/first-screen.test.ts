@@ -312,6 +312,16 @@ it('no snapshot is said to be missing once the messages have shown one', () => {
   expect(limitsWith(1)).not.toContain('no snapshot');
 });
 
+it('no snapshot is said to be missing beside the coverage of code that takes one', () => {
+  const limitsIf = (reach: string) =>
+    describeLimits({
+      fileOperations: { 'sync:wal': { seen: 1, crashes: 0 } },
+      functions: { functions: [{ name: 'raft.(*Node).takeSnapshot', reach }] } as CampaignRecord['functions'],
+    });
+  expect(limitsIf('never')).toContain('no snapshot');
+  expect(limitsIf('calm')).not.toContain('no snapshot');
+});
+
 it('a restart from a snapshot is not taken for its installation', () => {
   const limitsAfter = (name: string) =>
     describeLimits({
@@ -345,7 +355,7 @@ describe('the page of a valid campaign', () => {
 
   it('folds every command away', () => {
     const page = renderCampaignHtml(VALID);
-    expect(page).toContain('<code class="pick">');
+    expect(page).toContain('<code class="pick" tabindex="0" role="group" aria-label="repeat this campaign">');
     expect(page.replace(/<details>.*?<\/details>/gs, '')).not.toMatch(/<code/);
   });
 });

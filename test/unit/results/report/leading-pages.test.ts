@@ -51,7 +51,7 @@ it.each([
   const ids = matches(page, / id="(.*?)"/g);
   for (const link of matches(page, /href="#(.*?)"/g)) expect(ids.filter((id) => id === link)).toEqual([link]);
   expect(headerOf(page)).toContain('href="#findings"');
-  expect(page).toMatch(/id="findings".*?href="..\/valid\/report.html"/s);
+  expect(page).toMatch(/id="findings".*?href="..\/valid\/report.html#marked-details"/s);
 });
 
 describe('a certificate', () => {
