@@ -183,7 +183,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^src/systems/',
-        pathNot: '^src/systems/(plugin|clients|decoders|raft-messages)/',
+        pathNot: '^src/systems/(plugin|clients|decoders|raft-messages|quorum-messages)/',
       },
       to: { path: '^src/', pathNot: [...FRONT_DOOR, '^src/systems/(?!plugin/|clients/|decoders/)', '^src/consensus/'] },
     },

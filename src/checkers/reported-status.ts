@@ -8,6 +8,7 @@ import {
 import type { MarkReason } from '../core/contracts/marks.js';
 import type { MemberChanges } from '../core/contracts/member-changes.js';
 import { LEADER_WORDS, type NodeWords } from '../core/contracts/node-words.js';
+import { EpochLeaders } from '../core/contracts/quorum-facts.js';
 import type { System } from '../core/contracts/system.js';
 import type { DigestEvent, FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../core/history/events.js';
 import { digestsIn } from '../core/history/state-digests.js';
@@ -187,7 +188,9 @@ class StatusChecker implements StatusJudge {
   readonly interimCheck = 'same-instance';
   private readonly nodes = new Map<NodeId, Reports>();
   private readonly mayForget: boolean;
-  private readonly leaders = new Map<number, Map<NodeId, Micros>>();
+  private readonly steadyLeaders = new EpochLeaders<Leadership>();
+  /** The terms with several steady leaders, and since when each has led. */
+  private readonly rivals = new Map<number, Map<NodeId, Micros>>();
   private readonly terms = new Set<number>();
   private readonly falls: Fall[] = [];
   private readonly faults: FaultAllowances;
@@ -199,7 +202,7 @@ class StatusChecker implements StatusJudge {
   /** Number of elections seen. It substitutes for the term in a system that reports none. */
   private elections = 0;
   /** For each term, the first node that reported being its leader, however briefly. */
-  private readonly firstLeaders = new Map<number, NodeId>();
+  private readonly firstLeaders = new EpochLeaders<Leadership>();
   /** Fields that a running node without a leader reported as 0, after it had reported a higher value. */
   private readonly blanks = new Set<'term' | 'commitIndex'>();
   /** What the reports have shown, so that the summary claims only what was tested. */
@@ -287,12 +290,11 @@ class StatusChecker implements StatusJudge {
       const isWiped = reason === 'no-member' && loss.nodes?.every((node) => faults.wasWiped(node, loss.toUs ?? 0));
       return isWiped ? marked.push({ ...loss, reason, message: WIPED }) : add(loss, reason);
     };
-    for (const [term, leaders] of this.leaders) {
+    for (const [term, leaders] of this.rivals) {
       const hasTraitor = [...leaders].some(([node, fromUs]) =>
         faults.timeline.isTraitor(node, fromUs + STEADY_AFTER_US),
       );
-      if (this.terms.size > 1 && leaders.size > 1)
-        add(this.twoLeaders(term, leaders), hasTraitor ? 'traitor' : undefined);
+      if (this.terms.size > 1) add(this.twoLeaders(term, leaders), hasTraitor ? 'traitor' : undefined);
     }
     for (const fall of this.allFalls()) {
       const { kind, node, timeUs, firstUs = timeUs, story } = fall;
@@ -614,11 +616,11 @@ class StatusChecker implements StatusJudge {
     reports.leadership ??= { node, term, fromUs: timeUs, toUs: timeUs };
     const { leadership } = reports;
     leadership.toUs = timeUs;
-    if (term !== undefined && !this.firstLeaders.has(term)) this.firstLeaders.set(term, node);
-    if (term !== undefined && this.firstLeaders.get(term) !== node) this.seen.sharedTerm = true;
+    if (term !== undefined && this.firstLeaders.rivalOf(term, leadership)) this.seen.sharedTerm = true;
     if (term !== undefined && this.checksTerms && timeUs - leadership.fromUs >= STEADY_AFTER_US) {
-      const leaders = getOrAdd(this.leaders, term, () => new Map<NodeId, Micros>());
-      if (!leaders.has(node)) leaders.set(node, leadership.fromUs);
+      const first = this.steadyLeaders.rivalOf(term, leadership);
+      const leaders = first && getOrAdd(this.rivals, term, () => new Map([[first.node, first.fromUs]]));
+      if (leaders && !leaders.has(node)) leaders.set(node, leadership.fromUs);
     }
     this.observeTogether(leadership);
   }

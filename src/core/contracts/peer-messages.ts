@@ -1,11 +1,12 @@
 import type { PartialMessage } from '../history/raft/schema.js';
 import type { NodeId } from '../kernel/ids.js';
+import type { FactLines, QuorumProtocol } from './quorum-facts.js';
 
 /** The bytes between servers that Assay can read without a decoder of the adapter's own. */
 export const PEER_FORMATS = ['json-lines', 'json-frames', 'json-http', 'grpc', 'net-rpc', 'msgpack'] as const;
 export type PeerFormat = (typeof PEER_FORMATS)[number];
 
-/** How to read the Raft messages between a system's servers: `{ decoder: 'grpc', protos: ['raft.proto'] }`. */
+/** How to read the messages between a system's servers: `{ decoder: 'grpc', protos: ['raft.proto'] }`. */
 export interface PeerMessages {
   readonly decoder: PeerFormat | PeerDecoder;
   /** For `grpc`: the `.proto` files of the peers' service. */
@@ -15,6 +16,13 @@ export interface PeerMessages {
    * `{ AppendEntries: { type: 'Replicate', leaderCommit: 'committed' } }`.
    */
   readonly mapping?: Readonly<Record<string, Readonly<Record<string, Names>> | Names | number | boolean>>;
+  /**
+   * For another protocol than Raft: what each type of message says. It replaces `mapping`, `groups`, `witnesses` and
+   * `cannotShow`: `{ accepted: (m) => ({ epoch: m.ballot, accepted: { slot: m.slot } }) }`.
+   */
+  readonly facts?: FactLines;
+  /** With `facts`: whose words the reports use. Default: `paxos`. */
+  readonly protocol?: QuorumProtocol;
   /** The ports whose connections are read. Default: the node's `peerPorts`, or all ports if it has none. */
   readonly ports?: readonly number[] | 'all';
   /** How many of the nodes vote, if some are only learners or observers. Default: all. */

@@ -1,7 +1,9 @@
 // Says which properties a check has judged. Assay's own checks say so through their facts, which older runs have too.
+
 import { CRASHES_CHECK } from '../../checkers/crashes.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import type { JudgedProperty, Property } from '../../core/contracts/property.js';
+import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
 import { pluralOf } from '../../core/kernel/count.js';
 import { checkLabelOf } from '../verdict/marks.js';
 import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
@@ -134,7 +136,8 @@ export function claimsOf(check: Check, run: JudgedRun): readonly Claim[] {
   // The check of a user's specification lists its invariants, and may have a built-in name such as `raft-steps`. Any
   // other violation is a step that was refused.
   if (isOfSteps && properties) return [...own, conformanceClaim(check)];
-  if (own.length > 0) return checker === RAFT_MESSAGES && 'judged' in check.facts ? messageClaims(check, own) : own;
+  const isOfMessages = [RAFT_MESSAGES, QUORUM_MESSAGES].includes(checker) && 'judged' in check.facts;
+  if (own.length > 0) return isOfMessages ? messageClaims(check, own) : own;
   const builtIn = CLAIMS.get(checker);
   if (builtIn) return builtIn(check, run);
   if (isOfSteps) return [conformanceClaim(check)];

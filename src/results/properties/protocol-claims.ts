@@ -1,6 +1,8 @@
 // The properties of consensus protocols, as far as a trace, the servers' logs or the nodes' status show them.
+
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import type { JudgedProperty, Property } from '../../core/contracts/property.js';
+import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
 import { count } from '../../core/kernel/count.js';
 import {
   DETAILS,
@@ -207,6 +209,7 @@ export function statusClaims(check: Check, { words = LEADER_WORDS, checks }: Jud
   const [terms, digests] = [factOf(check, 'terms'), factOf(check, 'digestsCompared')];
   const isLikeRaft = words.leader === LEADER_WORDS.leader && words.term === LEADER_WORDS.term && terms > 0;
   const ofSteps = checks.filter(({ checker }) => checker.endsWith('-steps'));
+  if (checks.some(({ checker }) => checker === QUORUM_MESSAGES)) return [status];
   if (!isLikeRaft || ofSteps.some(({ checker, properties }) => checker !== 'raft-steps' || properties)) return [status];
   const needs = checks.some(({ checker }) => Object.hasOwn(PROTOCOL_CLAIMS, checker)) ? NEEDS_STEPS : IF_RAFT;
   const unseen = (rule: keyof typeof OF_RAFT): Claim => raftRule(rule, [0, 'step', needs]);

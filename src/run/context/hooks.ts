@@ -1,5 +1,6 @@
 import type { Cluster, ClusterOutputs, FaultSettings, NodeObservers } from '../../backends/cluster.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
+import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import type { Answer, ClientContext } from '../../core/contracts/system.js';
 import type { AssertionEvent } from '../../core/history/assertions.js';
 import type {
@@ -31,8 +32,8 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   beforeClients(): Promise<void>;
   onStatus(status: NodeStatus, node: NodeId): void;
   onNewLeader(): void;
-  /** Receives each Raft message that `peerMessages` has read. Only the simulator calls it at the moment of the write. */
-  onPeerMessage(timeUs: Micros, link: Link, message: PartialMessage): void;
+  /** Receives each message that `peerMessages` has read. Only the simulator calls it at the moment of the write. */
+  onPeerMessage(timeUs: Micros, link: Link, message: PartialMessage | FactMessage): void;
   onOutcome(operation: Operation, answer: Answer, invokedUs: Micros): void;
   /** Called before an injection, which is recorded only once it is probed. */
   onFaultBegun(id: number, fault: Fault, timeUs: Micros): void;

@@ -320,15 +320,16 @@ function requireMessageType({ name }: Nemesis, { cue, type }: Timing, place: Upg
   if (cue !== 'message')
     throw new AssayError('bad-option', `option "type" of nemesis ${name} needs cue=message`, 'Add cue=message.');
   const cannot = `nemesis ${name} cannot wait for type=${type}`;
-  if (system.peerMessages?.(systemOptions)) {
-    if (PEER_CUE_TYPES.includes(type)) return;
+  const peerMessages = system.peerMessages?.(systemOptions);
+  if (peerMessages) {
+    if (peerMessages.facts || PEER_CUE_TYPES.includes(type)) return;
     throw new AssayError('bad-option', `${cannot}: Raft has no such message`, didYouMean(type, PEER_CUE_TYPES));
   }
   if (!areGuests(system, traits) || nodeTraitsOf(system).program) return;
   throw new AssayError(
     'unsupported',
     `${cannot}: the adapter of ${system.name} does not say how to read its messages`,
-    'Leave out "type". For a Raft server, add `peerMessages` to the adapter: `assay doctor` prints the line. With --without-traces, no messages are read.',
+    'Leave out "type". For a server of a quorum protocol, add `peerMessages` to the adapter: `assay doctor` prints the line. With --without-traces, no messages are read.',
   );
 }
 

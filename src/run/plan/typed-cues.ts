@@ -1,20 +1,29 @@
+import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import { messageType } from '../../core/history/message-type.js';
 import { RAFT_MESSAGE_TYPES } from '../../core/history/raft/schema.js';
 
 /** The fields of a message that a type can name. */
-type Fields = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>> & Pick<FactMessage, 'facts'>;
 
-/** Raft's two promises, by the names that the option `type` has for them. A pre-vote promises nothing (thesis §9.6). */
+/** The two promises of a quorum protocol, by the names that the option `type` has for them. A pre-vote promises nothing (thesis §9.6). */
 const PROMISES: ReadonlyMap<string, (message: Fields) => boolean> = new Map([
-  ['vote', ({ type, granted, preVote }: Fields) => type === 'RequestVoteResponse' && granted === true && !preVote],
-  ['acknowledgement', ({ type, success }: Fields) => type === 'AppendEntriesResponse' && success === true],
+  [
+    'vote',
+    ({ type, granted, preVote, facts }: Fields) =>
+      facts ? !!facts.promised : type === 'RequestVoteResponse' && granted === true && !preVote,
+  ],
+  [
+    'acknowledgement',
+    ({ type, success, facts }: Fields) =>
+      facts ? !!facts.accepted : type === 'AppendEntriesResponse' && success === true,
+  ],
 ]);
 
-/** The values of the option `type` for a server with `peerMessages`. */
+/** The values of the option `type` for a server whose messages are read as Raft's. */
 export const PEER_CUE_TYPES: readonly string[] = [...PROMISES.keys(), ...RAFT_MESSAGE_TYPES];
 
 /**
- * Whether the message is what a nemesis's option `type` names: one of Raft's promises, a type such as `RequestVote`, or a
+ * Whether the message is what a nemesis's option `type` names: a promise, a type such as `RequestVote`, or a
  * type with a field that is true, such as `request_vote_res.vote_granted`.
  */
 export function isOfType(message: unknown, wanted: string): boolean {

@@ -14,6 +14,7 @@ import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { REAL_TIMERS } from '../../core/contracts/protocol.js';
+import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
@@ -167,9 +168,15 @@ function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly 
   const isOutside = (name: string): boolean =>
     nodeTraitsOf(system).program
       ? ![EVIDENCE_CHECK, CUT_OFF_CHECK].includes(name)
-      : [DETERMINISM_CHECK, LIVELOCK_CHECK, AT_REST_CHECK, ASSERTIONS_CHECK, RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(
-          name,
-        );
+      : [
+          DETERMINISM_CHECK,
+          LIVELOCK_CHECK,
+          AT_REST_CHECK,
+          ASSERTIONS_CHECK,
+          RAFT_MESSAGES,
+          QUORUM_MESSAGES,
+          SERVER_LOGS_CHECK,
+        ].includes(name);
   return (record.checks as CheckResult[]).filter(
     ({ checker, verdict, marked }) =>
       !judged.some((check) => check.checker === checker) &&

@@ -41,6 +41,7 @@ export { RAFT_MESSAGES } from '../../core/contracts/program.js';
 export { VERSION } from '../../core/contracts/program-options.js';
 export type { JudgedProperty, Property } from '../../core/contracts/property.js';
 export type * from '../../core/contracts/protocol.js';
+export type { Epoch, FactLines, QuorumFacts } from '../../core/contracts/quorum-facts.js';
 export {
   BY_LOT,
   faultsOfScript,

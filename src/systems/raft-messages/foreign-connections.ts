@@ -2,9 +2,6 @@ import { enumerated, type Link, type Micros, type NodeId, type PartialMessage } 
 import { MESSAGE_PROPERTIES } from '../../core/contracts/peer-messages.js';
 import type { Doubt } from './doubts.js';
 
-/** A server that shares a port tells its protocols apart by their first bytes, as in `PRI` and `POST`. */
-export const OPENING_BYTES = 2;
-
 /** The findings that a missed message could explain. */
 const OF_MISSED_MESSAGES = ['CommitQuorum', 'CommitByHalf', 'AdvanceCommitIndex', 'BecomeLeader', 'LogMatching'];
 

@@ -1,4 +1,5 @@
 import type { CheckResult } from 'assay/plugin';
+import type { Unread } from '../decoders/connections.js';
 import { type Doubt, doubtsOf } from './doubts.js';
 import { findingsOf } from './findings.js';
 import { type Guess, Guesses } from './guesses.js';
@@ -6,7 +7,6 @@ import { withLines } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import { Reading } from './reading.js';
 import type { Traffic, Written } from './traffic.js';
-import type { Unread } from './unread.js';
 import { type VerdictSettings, verdictOnMessages } from './verdict.js';
 import { quorumTable } from './voters.js';
 

@@ -1,10 +1,10 @@
 import type { Micros, NodeId, Wires } from 'assay/plugin';
 import { MessageCoverage } from '../../conformance/raft/reach/message-coverage.js';
+import type { Unread } from '../decoders/connections.js';
 import { FieldFinder, type Fields, UnreadableMessage } from './fields.js';
 import { GroupKey } from './group-keys.js';
 import { type GroupSettings, RaftGroup } from './raft-group.js';
 import type { Traffic, Written } from './traffic.js';
-import type { Unread } from './unread.js';
 import { UnexplainedTraffic } from './unseen-snapshots.js';
 
 /** The most Raft groups that are checked. */

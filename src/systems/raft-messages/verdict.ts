@@ -2,13 +2,13 @@ import type { Anomaly, CheckResult, JudgedProperty, MarkedFinding } from 'assay/
 import { count, enumerated, grouped, markedIn, RAFT_MESSAGES } from 'assay/plugin';
 import type { MessageProperty } from '../../core/contracts/peer-messages.js';
 import { OF_RAFT, OF_RAFT_MESSAGES } from '../../core/contracts/raft-properties.js';
+import type { Unread } from '../decoders/connections.js';
 import { type Doubt, type DoubtSettings, isVoid } from './doubts.js';
 import { type FindingSettings, findingsOf } from './findings.js';
 import { adapterFieldsOf, MESSAGE_KINDS, type NameMapping, sourceOf } from './mapping.js';
 import type { RaftGroup } from './raft-group.js';
 import type { Reading } from './reading.js';
 import { mayBeOmittedZero } from './unmapped-fields.js';
-import type { Unread } from './unread.js';
 
 export interface VerdictSettings extends FindingSettings, DoubtSettings {
   /** Whether the nodes need not run Raft at all, so that a run without any of its messages gets no result. */

@@ -1,4 +1,5 @@
 import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
+import { QUORUM_MESSAGES } from '../../../core/contracts/quorum-properties.js';
 import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
@@ -43,7 +44,7 @@ export function warnedIn(
 /** A check of servers' messages marks the first departure of each kind, so that a harmless kind hides no other. */
 function warnedStepsOf({ checker, suspect, marked = [] }: RunRecord['checks'][number], run: RunOptions): WarnedStep[] {
   if (suspect === undefined) return [];
-  const isDeparture = checker === RAFT_MESSAGES;
+  const isDeparture = checker === RAFT_MESSAGES || checker === QUORUM_MESSAGES;
   const departures = marked.flatMap(({ reason, kind, place, fromUs: timeUs, nodes: [node, peer] = [] }) =>
     reason === 'no-safety-property' && timeUs !== undefined
       ? [

@@ -1,5 +1,6 @@
 import type { ReportEntries } from '../../../consensus/parallel-raft/messages.js';
 import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import { EpochLeaders } from '../../../core/contracts/quorum-facts.js';
 import type { RunEvent } from '../../../core/history/events.js';
 import type { ParallelRaftStep, PlacedEntryRef } from '../../../core/history/parallel-raft/steps.js';
 import { count } from '../../../core/kernel/count.js';
@@ -49,7 +50,7 @@ class ParallelRaftSafety implements Checker {
   private readonly states = new StateHashes();
   private readonly executedFirst = new Map<number, Witnessed>();
   private readonly committedFirst = new Map<number, Witnessed>();
-  private readonly leaders = new Map<number, NodeId>();
+  private readonly leaders = new EpochLeaders<{ readonly node: NodeId }>();
   private readonly merges: Merge[] = [];
   private events = 0;
   private executions = 0;
@@ -136,12 +137,10 @@ class ParallelRaftSafety implements Checker {
 
   private merge(node: SafetyNode, { term, from, entries }: StepNamed<'MergeLogs'>): void {
     const { timeUs } = this.reader;
-    const other = this.leaders.get(term);
-    if (other !== undefined) {
-      const what = other === node.id ? `${other} was elected twice` : `${other} and ${node.id} were both elected`;
-      this.violated('ElectionSafety', [other, node.id], `${what} in term ${term}`);
-    }
-    this.leaders.set(term, node.id);
+    const hasLeader = this.leaders.has(term);
+    const rival = this.leaders.rivalOf(term, { node: node.id })?.node;
+    const what = rival ? `${rival} and ${node.id} were both elected` : hasLeader && `${node.id} was elected twice`;
+    if (what) this.violated('ElectionSafety', [rival ?? node.id, node.id], `${what} in term ${term}`);
     node.replaceLog(from, entries);
     this.merges.push({ node: node.id, term, timeUs, from, entries });
   }

@@ -1,3 +1,4 @@
+import { EpochLeaders } from '../../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { LogIndexMap } from '../safety/by-index.js';
 
@@ -35,7 +36,7 @@ interface Fact {
  */
 export class ClusterFacts {
   /** Leaders by term. */
-  readonly leaders = new Map<number, Election>();
+  readonly leaders = new EpochLeaders<Election>();
   /** For each term: the highest index that any node committed while in that term. */
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
   /** Terms of committed entries, by index. */
@@ -76,13 +77,8 @@ export class ClusterFacts {
 
   /** Notes that `node` leads `term`. Returns another leader of that term, if there is one. */
   leads(term: number, node: NodeId): NodeId | undefined {
-    const known = this.leaders.get(term);
-    if (known === undefined) {
-      this.latestLed = Math.max(this.latestLed, term);
-      this.leaders.set(term, { node, lastIndex: undefined });
-      return undefined;
-    }
-    return known.node === node ? undefined : known.node;
+    this.latestLed = Math.max(this.latestLed, term);
+    return this.leaders.rivalOf(term, { node, lastIndex: undefined })?.node;
   }
 
   /**

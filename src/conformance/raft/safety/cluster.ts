@@ -1,3 +1,4 @@
+import { EpochLeaders } from '../../../core/contracts/quorum-facts.js';
 import type { EntryRef } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
@@ -53,7 +54,7 @@ export class ClusterFacts {
    * The leader of each term. Kept for the whole history, because two leaders of one term rarely lead at the same
    * moment.
    */
-  readonly leaders = new Map<number, Leadership>();
+  readonly leaders = new EpochLeaders<Leadership>();
   /** Committed entries by index. */
   readonly committed = new LogIndexMap<Commit>();
   /** The time of the step that is being checked. */

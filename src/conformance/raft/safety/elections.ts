@@ -87,8 +87,8 @@ export function recordDurableVote(cluster: ClusterFacts, voter: NodeId, term: nu
  * their votes (ElectionQuorum).
  */
 export function becomeLeader(cluster: ClusterFacts, node: RaftNode, term: number, voters: readonly NodeId[]): void {
-  const other = cluster.leaders.get(term);
-  if (other && other.node !== node.id) {
+  const other = cluster.leaders.rivalOf(term, { node: node.id, timeUs: cluster.nowUs, log: node.last });
+  if (other) {
     cluster.report(
       'ElectionSafety',
       `${other.node} and ${node.id} were both leaders of term ${term}`,
@@ -99,7 +99,6 @@ export function becomeLeader(cluster: ClusterFacts, node: RaftNode, term: number
       ],
     );
   }
-  if (!other) cluster.leaders.set(term, { node: node.id, timeUs: cluster.nowUs, log: node.last });
   const granted = [...new Set(voters)].filter((voter) => voter === node.id || grantedBy(cluster, node, voter));
   const nodeIndexes = new Set(granted.map((voter) => cluster.nodes.get(voter)?.nodeIndex));
   const has = (nodeIndex: number) => nodeIndexes.has(nodeIndex);

@@ -7,6 +7,7 @@ import type { GracefulStop } from '../graceful-stop.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
 import { MESSAGE_PROPERTIES, PEER_FORMATS, type PeerMessages } from '../peer-messages.js';
 import type { ProgramNode } from '../program.js';
+import { QUORUM_PROTOCOLS } from '../quorum-facts.js';
 import type {
   ContainerNode,
   GuestNode,
@@ -150,6 +151,8 @@ export const FIELD_GROUPS = {
         decoder: { schema: z.union([FORMAT.schema, CODE.schema]), is: `a function, or ${FORMAT.is}` },
         protos: { ...LIST, items: FILE },
         mapping: OBJECT,
+        facts: { schema: z.record(z.string(), CODE.schema), is: 'an object with a function for each type of message' },
+        protocol: oneOf(...QUORUM_PROTOCOLS),
         ports: { schema: z.union([z.array(port), z.literal('all')]), is: "a list of port numbers, or 'all'" },
         voters: SIZE,
         groups: {

@@ -2,11 +2,13 @@ import { RunFileWriter } from '../../../backends/lines/saved-files.js';
 import { SERVER_LOGS_CHECK } from '../../../conformance/server-logs.js';
 import { peerPortsOfSystem } from '../../../core/contracts/node-traits.js';
 import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
+import { QUORUM_MESSAGES } from '../../../core/contracts/quorum-properties.js';
 import { type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../../core/ports/faults.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
+import { FactReader } from '../../../systems/quorum-messages/fact-reader.js';
 import { mappingOf } from '../../../systems/raft-messages/mapping.js';
 import { PeerReader } from '../../../systems/raft-messages/peer-reader.js';
 import type { RunContext } from '../../context/run-context.js';
@@ -21,7 +23,7 @@ interface Forgetting {
   toUs: Micros;
 }
 
-/** Reads the messages between unchanged servers, and judges them by Raft's specification. It changes no event. */
+/** Reads the messages between unchanged servers, and judges them by Raft's rules or by those of all quorum protocols. It changes no event. */
 export function addPeerMessages(run: RunContext): void {
   const { plan, hooks, hasGuests, folder, cutOff } = run;
   const { system, systemOptions, options } = plan;
@@ -38,40 +40,53 @@ export function addPeerMessages(run: RunContext): void {
   let hasSpoiltBytes = false;
   let loadUs = Number.POSITIVE_INFINITY;
 
-  const reader = new PeerReader({
+  const shared = {
     nodes,
     decoder: decoderOf(given),
-    mapping: mappingOf(given, system.name),
     ports: ports === 'all' ? [] : ports,
-    durable: !weaknesses.kill,
-    save: folder && ((file, line) => saved.add(file, line)),
+    save: folder && ((file: string, line: string) => saved.add(file, line)),
     votersAt: run.voters.at,
-    raftWire: run.raftWire,
-    cannotShow: given.cannotShow,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
-    syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
+    syncsOf: syncs && ((node: NodeId) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
+    durable: !weaknesses.kill,
     loadUs: () => loadUs,
-    mayHaveFailedWrite: (node) => badDisks.has(node),
     mayHaveSpoiltBytes: () => hasSpoiltBytes,
-    mayHaveForgotten: (node, timeUs) =>
+    mayHaveForgotten: (node: NodeId, timeUs: Micros) =>
       [...forgetting.values()].some(
         (each) => each.nodes.includes(node) && each.fromUs <= timeUs && timeUs <= each.toUs,
       ),
-    storedRule: shows && [RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(shows.checker) ? shows.rule : undefined,
-    onMessage: (timeUs, link, message) => hooks.emit('onPeerMessage', timeUs, link, message),
-  });
+  };
+  const checker = given.facts ? QUORUM_MESSAGES : RAFT_MESSAGES;
+  const reader = given.facts
+    ? new FactReader(given, {
+        ...shared,
+        onMessage: (message) => hooks.emit('onPeerMessage', message.sentUs, message, message),
+      })
+    : new PeerReader({
+        ...shared,
+        mapping: mappingOf(given, system.name),
+        raftWire: run.raftWire,
+        cannotShow: given.cannotShow,
+        mayHaveFailedWrite: (node) => badDisks.has(node),
+        storedRule: shows && [RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(shows.checker) ? shows.rule : undefined,
+        onMessage: (timeUs, link, message) => hooks.emit('onPeerMessage', timeUs, link, message),
+      });
   const makesForget = (fault: Fault): boolean =>
     fault.kind === 'remove-member'
       ? fault.wipe === true || system.returnsEmpty === true
       : hasTrait(fault.kind, 'loses-data') || (fault.kind === 'power' && weaknesses.power !== undefined);
   // An early verdict would end the run, but a schedule that is meant to show another violation must be left to reach it.
-  let isTold = (shows?.checker ?? RAFT_MESSAGES) === RAFT_MESSAGES;
+  let isTold = (shows?.checker ?? checker) === checker;
 
   hooks.add({
     onPeerTraffic: (timeUs, traffic) => reader.observe(timeUs, traffic),
     onDiskStep: syncs && ((_, node, step) => step === 'sync' && syncs.set(node, (syncs.get(node) ?? 0) + 1)),
     onFaultBegun(id, fault, fromUs) {
-      if (fault.kind === 'byzantine') reader.stop(fromUs, 'a node became a traitor, which Raft does not tolerate');
+      if (fault.kind === 'byzantine')
+        reader.stop(
+          fromUs,
+          `a node became a traitor, which ${given.facts ? 'the protocol' : 'Raft'} does not tolerate`,
+        );
       hasSpoiltBytes ||= hasTrait(fault.kind, 'spoils-bytes');
       if (hasTrait(fault.kind, 'fails-io')) for (const node of nodesOf(fault)) badDisks.add(node);
       if (makesForget(fault)) forgetting.set(id, { nodes: nodesOf(fault), fromUs, toUs: Number.POSITIVE_INFINITY });
@@ -90,9 +105,7 @@ export function addPeerMessages(run: RunContext): void {
     },
     endsEpisodes: () => {
       const { endsAtViolation, episodes } = cutOff.limits;
-      return (
-        !!endsAtViolation && !episodes?.toldChecks?.includes(RAFT_MESSAGES) && reader.conclude().verdict === 'invalid'
-      );
+      return !!endsAtViolation && !episodes?.toldChecks?.includes(checker) && reader.conclude().verdict === 'invalid';
     },
     checks: () => (isTold ? [reader.conclude()] : []),
   });

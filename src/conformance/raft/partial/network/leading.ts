@@ -85,10 +85,10 @@ function renewsTerm(
 function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
   const { context, node, event } = seen;
   const rule = PARTIAL_RULES.electionSafety;
+  const rival = context.cluster.leads(term, node.id);
   let leader = context.logs.of(term);
   if (leader === undefined) {
     context.findings.checked(rule);
-    context.cluster.leads(term, node.id);
     leader = new LeaderLog(term, node.id, node.process, event.line);
     const { last, line = 0 } = node.candidacies.get(term) ?? {};
     leader.elected = last && last.term < term ? { last, line } : undefined;
@@ -98,7 +98,7 @@ function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
   // A server may store that it leads, and go on after a restart without an election, as openraft does.
   const goesOn = context.observations.network?.namesProperties && context.isDurable && !node.candidacies.has(term);
   if (leader.process !== node.process && !goesOn) leader.isVoid = true;
-  if (leader.leader === node.id) return leader;
+  if (rival === undefined) return leader;
   leader.isVoid = true;
   if (leader.rivals.has(node.id)) return undefined;
   leader.rivals.add(node.id);

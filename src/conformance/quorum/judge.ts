@@ -1,0 +1,77 @@
+import type { FactMessage, QuorumFacts } from '../../core/contracts/quorum-facts.js';
+import type { QuorumRule } from '../../core/contracts/quorum-properties.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { onCommitted } from './commits.js';
+import { JudgeContext, type JudgeSettings } from './context.js';
+import { Instance } from './instance.js';
+import { onLed, onProposed } from './leaders.js';
+import { checkReport, noteAcceptance, onAcceptanceSent, onPromiseSent, onProposalDelivered } from './promises.js';
+
+/**
+ * Checks the rules of `spec/quorum/` on the facts of a cluster's messages, which it gets in the order of time. A violation
+ * rests only on sure facts. A quorum also counts the possible ones: a leader's own vote, and each unknown message.
+ */
+export class QuorumJudge {
+  private readonly context: JudgeContext;
+  private readonly instances = new Map<QuorumFacts['instance'], Instance>();
+
+  constructor(settings: JudgeSettings) {
+    this.context = new JudgeContext(settings);
+  }
+
+  /** How often each rule could have been broken. */
+  get evidence(): ReadonlyMap<QuorumRule, number> {
+    return this.context.evidence;
+  }
+
+  startsOf(node: NodeId): readonly Micros[] {
+    return this.context.startsUs.get(node) ?? [];
+  }
+
+  started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void {
+    appendTo(this.context.startsUs, node, timeUs);
+    if (mayHaveForgotten) this.context.forgotUs.set(node, timeUs);
+  }
+
+  sent(message: FactMessage): void {
+    const { facts } = message;
+    if (!facts || facts.isGuess) return;
+    const instance = this.instanceOf(facts);
+    const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
+    if (epoch && facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
+    if (epoch && (facts.led ?? facts.proposed)) onLed(instance, epoch, message);
+    if (epoch && facts.proposed) onProposed(instance, epoch, message, facts.proposed);
+    if (epoch && facts.accepted) onAcceptanceSent(instance, epoch, message, facts.accepted);
+    if (facts.committed) onCommitted(instance, epoch, message, facts.committed);
+    if (facts.log || facts.entries) checkReport(instance, epoch, message, facts);
+    if (epoch && facts.promised) onPromiseSent(instance, epoch, message);
+  }
+
+  delivered(timeUs: Micros, message: FactMessage): void {
+    const { facts, from, to } = message;
+    const { unknownUs, settings } = this.context;
+    message.deliveredUs ??= timeUs;
+    if (!facts || facts.isGuess) {
+      unknownUs.from.set(from, timeUs);
+      unknownUs.to.set(to, timeUs);
+    } else if (facts.epoch !== undefined) {
+      const instance = this.instanceOf(facts);
+      const epoch = instance.epochOf(facts.epoch, timeUs);
+      // A node that has heard of the epoch in another way may have stored it then.
+      epoch.of(to).syncsWhenAsked ??= facts.asked ? settings.syncsOf?.(to) : Number.NaN;
+      if (facts.promised) getOrAdd(epoch.promises, to, () => new Map()).set(from, message);
+      if (facts.proposed) onProposalDelivered(instance, epoch, message, facts.proposed);
+      if (facts.accepted) noteAcceptance(instance, epoch, message, 'arrived');
+    }
+  }
+
+  private instanceOf({ instance: name }: QuorumFacts): Instance {
+    return getOrAdd(
+      this.instances,
+      name,
+      () => new Instance(this.context, name === undefined ? '' : ` of instance ${name}`),
+    );
+  }
+}

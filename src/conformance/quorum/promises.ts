@@ -1,0 +1,178 @@
+// The rules of an acceptor: PromiseKept and PromiseComplete, and that it syncs before it answers.
+import {
+  compareEpochs,
+  type FactMessage,
+  type Proposal,
+  type QuorumFacts,
+  type Slots,
+  showEpoch,
+} from '../../core/contracts/quorum-facts.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { mayKnowChosen } from './commits.js';
+import { type Acceptances, type EpochRecord, type Instance, upToIn } from './instance.js';
+
+export function onPromiseSent(instance: Instance, epoch: EpochRecord, message: FactMessage): void {
+  instance.context.seen.promise = true;
+  const acceptor = epoch.of(message.from);
+  checkSync(instance, message, acceptor.syncsWhenAsked, 'vote', `promised ${epoch.name}`);
+  // A repeated promise needs no sync.
+  acceptor.syncsWhenAsked = Number.NaN;
+  raisePromise(instance, epoch, message);
+}
+
+function raisePromise({ promises, context }: Instance, epoch: EpochRecord, message: FactMessage): void {
+  const known = promises.get(message.from);
+  if (!known || known.epoch.isBefore(epoch) || !context.binds(known.message))
+    promises.set(message.from, { epoch, message });
+}
+
+/**
+ * A server with threads may accept a value, promise a later epoch, and write that promise first. So a proposal is barred
+ * only if it first arrives after the promise was written.
+ */
+export function onProposalDelivered(
+  instance: Instance,
+  epoch: EpochRecord,
+  message: FactMessage,
+  proposal: Proposal<number>,
+): void {
+  const { to: node } = message;
+  const { slot: first = 0, values, after = first - 1 } = proposal;
+  const acceptor = epoch.of(node);
+  const promised = instance.promises.get(node);
+  const hasLeft = promised !== undefined && epoch.isBefore(promised.epoch) && instance.context.binds(promised.message);
+  const log = instance.logs.get(node);
+  // It may replace the end of its log, and crash before it has stored the rest.
+  if (log && after < log.upTo && !epoch.isBefore(log.epoch)) instance.logs.set(node, { ...log, upTo: after });
+  // A proposal without values still asks for the log before it.
+  for (
+    let slot = Math.max(first - Number(values.length === 0), acceptor.reached + 1);
+    slot < first + values.length;
+    slot++
+  ) {
+    const offers = instance.slots.get(slot)?.offers ?? [];
+    const later = offers.map((offer) => epoch.isBefore(offer.epoch) && offer.acceptances.get(node)?.sent);
+    const promise = hasLeft ? promised.message : later.find((each) => !!each && instance.context.binds(each));
+    if (promise) {
+      if (!acceptor.barred.has(slot)) instance.context.checked('PromiseKept');
+      acceptor.barred.set(slot, { proposal: message, promise });
+      continue;
+    }
+    acceptor.reached = slot;
+    const syncs = instance.context.settings.syncsOf?.(node);
+    if (syncs !== undefined && offers.length === 1 && offers[0]?.epoch === epoch) acceptor.fresh = { slot, syncs };
+  }
+}
+
+export function onAcceptanceSent(
+  instance: Instance,
+  epoch: EpochRecord,
+  message: FactMessage,
+  { slot, upTo }: Slots,
+): void {
+  const { context, logs } = instance;
+  const { from: node } = message;
+  const acceptor = epoch.of(node);
+  const covers = (other: number): boolean => (slot === undefined ? other <= upTo : other === slot);
+  context.seen.acceptance = true;
+  context.seen.wholeLogs ||= slot === undefined;
+  for (const each of slot === undefined ? acceptor.barred.keys() : [slot])
+    if (covers(each)) checkPromiseKept(instance, epoch, message, each);
+  if (acceptor.fresh && covers(acceptor.fresh.slot)) {
+    checkSync(
+      instance,
+      message,
+      acceptor.fresh.syncs,
+      'acknowledgement',
+      `accepted ${instance.slotName(acceptor.fresh.slot)} in ${epoch.name}`,
+    );
+    acceptor.fresh = undefined;
+  }
+  noteAcceptance(instance, epoch, message, 'sent');
+  if (slot !== undefined) return;
+  raisePromise(instance, epoch, message);
+  const log = logs.get(node);
+  if (!log || !context.binds(log.message) || log.epoch.isBefore(epoch) || (log.epoch === epoch && log.upTo < upTo))
+    logs.set(node, { epoch, upTo, message });
+}
+
+export function noteAcceptance(
+  instance: Instance,
+  epoch: EpochRecord,
+  message: FactMessage,
+  phase: keyof Acceptances,
+): void {
+  const { slot } = message.facts?.accepted ?? {};
+  const { wholeLog } = epoch.of(message.from);
+  const offer = slot === undefined ? undefined : instance.offerOf(epoch, slot);
+  if (offer) getOrAdd(offer.acceptances, message.from, () => ({}))[phase] ??= message;
+  else if (upToIn(message) > upToIn(wholeLog[phase])) wholeLog[phase] = message;
+}
+
+function checkPromiseKept(instance: Instance, epoch: EpochRecord, message: FactMessage, slot: number): void {
+  const { context } = instance;
+  const { barred } = epoch.of(message.from);
+  const { proposal, promise } = barred.get(slot) ?? {};
+  barred.delete(slot);
+  if (!context.binds(promise) || context.hadUnknown('to', message.from, epoch.beganUs)) return;
+  const later = instance.epochOf(promise.facts?.epoch ?? 0, promise.sentUs);
+  // It does no harm to accept a chosen value again, and a promise need not cover the slots that its leader knows.
+  const { chosen } = instance.slots.get(slot) ?? {};
+  if (chosen && (chosen.value === undefined || chosen.value === instance.offerOf(epoch, slot)?.value)) return;
+  if (slot < (later.request?.facts?.fromSlot ?? slot)) return;
+  const had = promise.facts?.promised ? 'promised' : 'accepted a proposal of';
+  const title = `${message.from} accepted ${instance.slotName(slot)} in ${epoch.name}, although it had ${had} ${later.name}`;
+  context.report('PromiseKept', title, [promise, proposal, message]);
+}
+
+/** @param epoch that of the message */
+export function checkReport(
+  instance: Instance,
+  epoch: EpochRecord | undefined,
+  message: FactMessage,
+  { log, entries }: QuorumFacts,
+): void {
+  const { context } = instance;
+  const { from: node } = message;
+  // A message may be written long after it was made, but not by a later process, nor before an acceptance that it forbids.
+  const isDue = (accepted: EpochRecord, acceptance: FactMessage | undefined): acceptance is FactMessage =>
+    context.binds(acceptance) && (context.hasRestartedSince(acceptance) || (!!epoch && accepted.isBefore(epoch)));
+  const had = instance.logs.get(node);
+  if (log && had && isDue(had.epoch, had.message) && !context.hadUnknown('to', node, had.message.sentUs)) {
+    context.checked('PromiseComplete');
+    const reported = `a log up to ${instance.slotName(log.upTo)} from ${context.settings.words.epoch} ${showEpoch(log.epoch)}`;
+    const title = `${node} reported ${reported}, although it had accepted ${instance.slotName(had.upTo)} in ${had.epoch.name}`;
+    if ((compareEpochs(log.epoch, had.epoch.epoch) || log.upTo - had.upTo) < 0)
+      context.report('PromiseComplete', title, [had.message, message]);
+  }
+  if (!entries || !epoch) return;
+  const { fromSlot } = epoch.request?.facts ?? {};
+  const reported = new Map(entries.map((entry) => [entry.slot, entry.epoch]));
+  instance.open.slots = instance.open.slots.filter(
+    (slot) => instance.slots.has(slot) && !instance.slots.get(slot)?.chosen,
+  );
+  // A node may leave out what it knows to be chosen, and may have learned that in a way that Assay cannot see.
+  const mayKnowMore = fromSlot === undefined || !context.seen.commit || context.unknownUs.from.size > 0;
+  for (const slot of instance.open.slots.filter((each) => each >= (fromSlot ?? each)))
+    for (const offer of instance.slots.get(slot)?.offers ?? []) {
+      const acceptance = offer.acceptances.get(node)?.sent;
+      if (!isDue(offer.epoch, acceptance) || (mayKnowMore && mayKnowChosen(instance, slot))) continue;
+      context.checked('PromiseComplete');
+      const its = reported.get(slot);
+      if (its !== undefined && compareEpochs(its, offer.epoch.epoch) >= 0) continue;
+      const title = `${node} promised ${epoch.name} without reporting that it had accepted ${instance.slotName(slot)} in ${offer.epoch.name}`;
+      context.report('PromiseComplete', title, [offer.message, acceptance, epoch.request, message]);
+    }
+}
+
+function checkSync(
+  { context: { settings } }: Instance,
+  message: FactMessage,
+  syncs: number | undefined,
+  place: string,
+  did: string,
+): void {
+  if (syncs === undefined || syncs !== settings.syncsOf?.(message.from)) return;
+  const title = `${message.from} ${did}, although it had completed no sync since the request came`;
+  settings.onFinding({ rule: 'PersistentBeforeAnswer', place, title, messages: [message] });
+}

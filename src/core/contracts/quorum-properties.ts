@@ -1,0 +1,81 @@
+import { count } from '../kernel/count.js';
+import type { Property } from './property.js';
+import { type QuorumFacts, type QuorumProtocol, type Slots, showEpoch } from './quorum-facts.js';
+
+/** Name of the check of these rules. */
+export const QUORUM_MESSAGES = 'quorum-messages';
+
+/** The rules of `spec/quorum/`, each after those on which it rests. They are also the kinds of their violations. */
+export const QUORUM_RULES = [
+  'PromiseKept',
+  'PromiseComplete',
+  'ElectionQuorum',
+  'OneLeader',
+  'OneValue',
+  'CommitQuorum',
+  'ChosenKept',
+  'Agreement',
+] as const;
+export type QuorumRule = (typeof QUORUM_RULES)[number];
+
+/** A protocol's own words for the shared facts. */
+export interface QuorumWords {
+  readonly protocol: string;
+  readonly epoch: string;
+  readonly slot: string;
+  showSlot(slot: number): string;
+  /** Where the protocol's paper has a name of its own for a rule. */
+  readonly names?: Readonly<Partial<Record<QuorumRule, string>>>;
+}
+
+export const QUORUM_WORDS: Readonly<Record<QuorumProtocol, QuorumWords>> = {
+  paxos: { protocol: 'Paxos', epoch: 'ballot', slot: 'slot', showSlot: String },
+  vsr: { protocol: 'Viewstamped Replication', epoch: 'view', slot: 'op', showSlot: String },
+  zab: {
+    protocol: 'Zab',
+    epoch: 'epoch',
+    slot: 'zxid',
+    showSlot: (zxid) => `0x${zxid.toString(16)}`,
+    names: { OneLeader: 'Leadership', OneValue: 'Local Primary Order', ChosenKept: 'Primary Integrity' },
+  },
+};
+
+export function quorumProperty(rule: QuorumRule, { epoch, slot, names }: QuorumWords): Property {
+  const [name, statement] = {
+    PromiseKept: [
+      'Promises are kept',
+      `A node accepts nothing below the ${epoch} that it has promised, even after a crash.`,
+    ],
+    PromiseComplete: ['Promises are complete', 'A promise reports at least what its sender has accepted.'],
+    ElectionQuorum: ['Election quorum', 'A node leads only with the promises of a quorum.'],
+    OneLeader: [`One leader per ${epoch}`, `Each ${epoch} has at most one leader.`],
+    OneValue: [`One value per ${epoch}`, `Each ${epoch} proposes at most one value for each ${slot}.`],
+    CommitQuorum: ['Commit quorum', `A value is committed only once a quorum has accepted it in one ${epoch}.`],
+    ChosenKept: ['Chosen values are kept', `No later ${epoch} proposes anything else for a chosen ${slot}.`],
+    Agreement: ['Agreement', `All commits of one ${slot} have the same value.`],
+  }[rule] as [string, string];
+  return { name: names?.[rule] ?? name, statement, link: 'spec/quorum/rules.ts' };
+}
+
+/** What a message says, as clauses: "promises ballot 3", "reports a log up to slot 7 from ballot 2". */
+export function describeFacts(facts: QuorumFacts, words: QuorumWords): string[] {
+  const { asked, promised, refused, led, entries, log, proposed, accepted, committed } = facts;
+  const { slot: noun, showSlot } = words;
+  const epoch = facts.epoch === undefined ? '' : `${words.epoch} ${showEpoch(facts.epoch)}`;
+  const named = ({ slot, upTo }: Slots): string =>
+    `${slot === undefined ? 'up to ' : ''}${noun} ${showSlot(slot ?? upTo)}`;
+  const { slot = 0, values = [], after } = proposed ?? {};
+  const range = values.length > 1 ? ` to ${showSlot(slot + values.length - 1)}` : '';
+  const follows = after === undefined ? '' : ` after ${showSlot(after)}`;
+  return [
+    asked && `asks for promises in ${epoch}`,
+    promised && `promises ${epoch}`,
+    refused && `refuses, in ${epoch}`,
+    led && !proposed && `leads ${epoch}`,
+    entries && `reports ${count(entries.length, 'entry')}`,
+    log && `reports a log ${named(log)} from ${words.epoch} ${showEpoch(log.epoch)}`,
+    proposed && `${values.length > 0 ? 'proposes' : 'continues at'} ${named({ slot })}${range}${follows} in ${epoch}`,
+    accepted && `accepts ${named(accepted)} in ${epoch}`,
+    committed && `commits ${named(committed)}`,
+  ].filter((clause) => typeof clause === 'string');
+}

@@ -1,0 +1,172 @@
+import type { QuorumFinding } from '../../conformance/quorum/context.js';
+import { QuorumJudge } from '../../conformance/quorum/judge.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { VotersAt } from '../../core/contracts/member-changes.js';
+import type { NamedMessage, PeerMessages } from '../../core/contracts/peer-messages.js';
+import { compareEpochs, type FactMessage, type QuorumFacts } from '../../core/contracts/quorum-facts.js';
+import { QUORUM_MESSAGES, QUORUM_WORDS } from '../../core/contracts/quorum-properties.js';
+import { majority, type NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Link } from '../../core/ports/faults.js';
+import {
+  ConnectionFollower,
+  type ConnectionSettings,
+  type Exchange,
+  type OpenConnection,
+  UnreadableTraffic,
+  type WrittenBytes,
+} from '../decoders/connections.js';
+import { isRecord } from '../decoders/named.js';
+import { quorumTable, Voters } from '../raft-messages/voters.js';
+import { factsOf, typeOf } from './fact-lines.js';
+import { verdictOnFacts } from './verdict.js';
+
+const FILE = `${QUORUM_MESSAGES}.ndjson`;
+const MOST = { savedCharacters: 32 * 2 ** 20, unknownTypes: 20 };
+
+export interface FactSettings extends ConnectionSettings {
+  /** Whether the nodes are meant to keep their state in a restart. */
+  readonly durable?: boolean;
+  readonly votersAt?: VotersAt | undefined;
+  readonly syncsOf?: ((node: NodeId) => number) | undefined;
+  /** When the load began, or infinity before that. */
+  readonly loadUs?: () => Micros;
+  readonly save?: ((file: string, line: string) => void) | undefined;
+  readonly onMessage?: (message: FactMessage) => void;
+}
+
+type Numbered = FactMessage & { readonly id: number };
+
+/** Reads the messages of any quorum protocol by its adapter's `facts`, and hands them to the judge. */
+export class FactReader extends ConnectionFollower<Numbered> {
+  private readonly judge: QuorumJudge;
+  /** The first violation of each rule, and one answer of each kind that was not durable. */
+  private readonly findings = new Map<string, QuorumFinding>();
+  private readonly counts = { judged: 0, savedCharacters: 0 };
+  private readonly unknownTypes = new Set<string>();
+  private readonly voters: Voters;
+  private fewestVoters: number;
+  /** Why the first connection that was skipped could not be read. */
+  private firstForeign: string | undefined;
+
+  /** @throws AssayError if the declared quorums do not fit the cluster */
+  constructor(
+    private readonly declared: PeerMessages,
+    private readonly settings: FactSettings,
+  ) {
+    super(settings);
+    const { nodes, syncsOf } = settings;
+    const sizes = quorumTable(declared.quorums, nodes.length, declared.voters);
+    this.voters = new Voters(nodes, declared.voters);
+    this.fewestVoters = this.voters.fewest(undefined);
+    this.judge = new QuorumJudge({
+      nodes,
+      syncsOf,
+      words: QUORUM_WORDS[declared.protocol ?? 'paxos'],
+      // Half of the voters are enough for one of the two quorums, if the other is larger.
+      leastQuorum: (kind) => sizes?.[kind][this.fewestVoters - 1] ?? Math.ceil(this.fewestVoters / 2),
+      sureQuorum: () =>
+        this.fewestVoters < nodes.length ? nodes.length : (sizes?.commit.at(-1) ?? majority(nodes.length)),
+      onFinding: (finding) => this.keep(finding),
+    });
+  }
+
+  conclude(): CheckResult {
+    const { judge, declared, fewestVoters, settings } = this;
+    const ofQuorums =
+      (fewestVoters < settings.nodes.length && 'not all nodes had a vote all the time') ||
+      (!declared.quorums &&
+        fewestVoters % 2 === 0 &&
+        "half of the nodes counted as a quorum; `quorums: 'majority'` in `peerMessages` settles that");
+    return verdictOnFacts({
+      judge,
+      words: QUORUM_WORDS[declared.protocol ?? 'paxos'],
+      findings: [...this.findings.values()],
+      unread: this.whyUnread(this.counts.judged === 0 ? this.firstForeign : undefined),
+      unknownTypes: [...this.unknownTypes],
+      doubtOfQuorums: ofQuorums || undefined,
+      facts: { judged: this.counts.judged, 'bytes between servers': this.bytes, ...(settings.save && { trace: FILE }) },
+    });
+  }
+
+  protected started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void {
+    this.judge.started(timeUs, node, mayHaveForgotten || this.settings.durable === false);
+    this.save({ started: node, timeUs });
+  }
+
+  protected sent(
+    timeUs: Micros,
+    { decoded, number, request }: Exchange,
+    { writer, isFormer }: WrittenBytes,
+    open: OpenConnection<Numbered>,
+  ): Numbered {
+    const { body } = Object(decoded) as NamedMessage;
+    if (!isRecord(body)) throw new UnreadableTraffic('the decoder returned no `body`');
+    const own = open[writer];
+    const asked = (request?.decoded as NamedMessage | undefined)?.body;
+    const type = typeOf(body, asked);
+    const said = factsOf(this.declared.facts ?? {}, type, body, { ...own.link, request: asked });
+    const facts = said?.proposed && said.proposed.slot === undefined ? continuing(own.last, said) : said;
+    // What a former process has written may be older than what the present one has forgotten.
+    const isStale = isFormer && (facts?.promised || facts?.accepted || facts?.log);
+    const message = {
+      id: number,
+      ...own.link,
+      sentUs: timeUs,
+      type,
+      facts: isStale ? { ...facts, isGuess: true } : facts,
+    };
+    if (facts && !facts.isGuess) this.counts.judged++;
+    else this.noteUnknown(type);
+    if (facts?.proposed) own.last = message;
+    open.isOfProtocol = true;
+    this.fewestVoters = Math.min(this.fewestVoters, this.voters.fewest(this.settings.votersAt?.(timeUs, message.from)));
+    this.save(message);
+    this.judge.sent(message);
+    this.settings.onMessage?.(message);
+    return message;
+  }
+
+  protected delivered(timeUs: Micros, message: Numbered): void {
+    this.save({ delivered: message.id, timeUs });
+    this.judge.delivered(timeUs, message);
+  }
+
+  protected isForeign(_: string, why: string): boolean {
+    this.firstForeign ??= why;
+    return true;
+  }
+
+  protected skipped(timeUs: Micros, link: Link, { connection }: WrittenBytes, foreign?: string): void {
+    if (foreign === undefined) return;
+    this.noteUnknown(`unreadable bytes on port ${connection.port}`);
+    this.judge.delivered(timeUs, { ...link, sentUs: timeUs, type: 'unread' });
+  }
+
+  private noteUnknown(type: string): void {
+    if (this.unknownTypes.size < MOST.unknownTypes) this.unknownTypes.add(type);
+  }
+
+  /** Of the answers without a sync, it keeps the first under load, where a hunt can follow it with a fault. */
+  private keep(finding: QuorumFinding): void {
+    const key = finding.place ?? finding.rule;
+    const known = this.findings.get(key);
+    if (!known || (known.place && (known.messages[0]?.sentUs ?? 0) < (this.settings.loadUs?.() ?? 0)))
+      this.findings.set(key, finding);
+  }
+
+  private save(event: object): void {
+    if (!this.settings.save || this.counts.savedCharacters > MOST.savedCharacters) return;
+    const line = JSON.stringify(event);
+    this.counts.savedCharacters += line.length;
+    this.settings.save(FILE, line);
+  }
+}
+
+/** Puts a proposal without a slot behind the last one on its connection. Without such a one, it is a guess. */
+function continuing(last: FactMessage | undefined, facts: QuorumFacts<number>): QuorumFacts<number> {
+  const { epoch, proposed, instance, isGuess } = last?.facts ?? {};
+  const isSame = epoch !== undefined && compareEpochs(epoch, facts.epoch ?? 0) === 0 && instance === facts.instance;
+  if (!isSame || isGuess || proposed?.slot === undefined) return { ...facts, isGuess: true };
+  return { ...facts, proposed: { values: [], ...facts.proposed, slot: proposed.slot + proposed.values.length } };
+}

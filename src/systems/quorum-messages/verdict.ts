@@ -1,0 +1,137 @@
+import type { QuorumFinding } from '../../conformance/quorum/context.js';
+import type { QuorumJudge } from '../../conformance/quorum/judge.js';
+import { type Anomaly, type CheckResult, markedIn, notChecked } from '../../core/contracts/checker.js';
+import type { JudgedProperty } from '../../core/contracts/property.js';
+import type { FactMessage } from '../../core/contracts/quorum-facts.js';
+import {
+  describeFacts,
+  QUORUM_MESSAGES,
+  QUORUM_RULES,
+  type QuorumRule,
+  type QuorumWords,
+  quorumProperty,
+} from '../../core/contracts/quorum-properties.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
+import type { Unread } from '../decoders/connections.js';
+
+interface Reading {
+  readonly judge: QuorumJudge;
+  readonly words: QuorumWords;
+  /** In the order in which they were found. */
+  readonly findings: readonly QuorumFinding[];
+  readonly unread: Unread | undefined;
+  /** The types without a line, or with a guess. */
+  readonly unknownTypes: readonly string[];
+  /** Why the sizes of the quorums are not sure. */
+  readonly doubtOfQuorums: string | undefined;
+  readonly facts: CheckResult['facts'] & { readonly judged: number };
+}
+
+const NEEDS_CHANGE = 'try --nemesis partition:target=leader';
+
+/** The unit of each rule's evidence, and why a run may have none. */
+const EVIDENCE: Readonly<Record<QuorumRule, readonly [unit: string, ifNone: string]>> = {
+  PromiseKept: ['late proposal', `no proposal reached a node that had promised more; ${NEEDS_CHANGE}`],
+  PromiseComplete: ['report', `no promise had to report an acceptance; ${NEEDS_CHANGE}`],
+  ElectionQuorum: ['election', `no leader was elected; ${NEEDS_CHANGE}`],
+  OneLeader: ['leader', 'no node led'],
+  OneValue: ['comparison', 'no value was sent twice'],
+  CommitQuorum: ['commit', 'no commit was announced'],
+  ChosenKept: ['comparison', `no later leader has sent a chosen value; ${NEEDS_CHANGE}`],
+  Agreement: ['comparison', 'no value was committed twice'],
+};
+
+/** The rule whose tick an answer without a sync costs. */
+const NEEDS_SYNC: Readonly<Record<string, QuorumRule>> = { vote: 'PromiseKept', acknowledgement: 'PromiseComplete' };
+
+export function verdictOnFacts(reading: Reading): CheckResult {
+  const { words, findings, unknownTypes } = reading;
+  const { judged } = reading.facts;
+  const wayOut = 'give each a line in the `facts` of `peerMessages`';
+  const unknown = unknownTypes.length > 0 ? `unknown or guessed: ${unknownTypes.join(', ')}; ${wayOut}` : undefined;
+  const unread = reading.unread ?? (judged === 0 ? { why: `no message had sure facts (${unknown})` } : undefined);
+  const anomalies = findings.filter(({ place }) => !place).map((finding) => anomalyOf(finding, reading));
+  const warnings = findings.filter(({ place }) => place).map((finding) => anomalyOf(finding, reading));
+  const base = {
+    checker: QUORUM_MESSAGES,
+    facts: {
+      ...reading.facts,
+      ...(unknown && { 'other types': unknownTypes.join(', ') }),
+      ...(unread && { 'not read': unread.why }),
+    },
+    properties: QUORUM_RULES.map((rule) => judgedProperty(rule, reading, unread?.why, unknown)),
+    anomalies,
+    ...markedIn([{ marked: warnings.map((warning) => ({ ...warning, reason: 'no-safety-property' })) }]),
+  };
+  const [first] = anomalies;
+  if (first) {
+    const summary = `The messages show a violation of ${words.protocol} (${anomalies.map(({ kind }) => kind).join(', ')}): ${first.title}.`;
+    return { ...base, verdict: 'invalid', summary };
+  }
+  if (unread) {
+    const { caveat, ...result } = notChecked(unread.why);
+    return unread.isByAssay
+      ? { ...base, ...result, caveat }
+      : { ...base, ...result, verdict: 'unknown', reason: 'undecided' };
+  }
+  const summary = [
+    ...warnings.map(({ kind, title }) => `Departure from ${kind}: ${title}.`),
+    `${count(judged, 'message')} break no safety property of ${words.protocol}.`,
+  ].join(' ');
+  const [{ fromUs: timeUs = 0, nodes: [node] = [] } = {}] = warnings;
+  return { ...base, verdict: 'valid', summary, ...(node && { caveat: 'warning', suspect: { timeUs, node } }) };
+}
+
+function judgedProperty(
+  rule: QuorumRule,
+  { judge, words, findings, doubtOfQuorums }: Reading,
+  unread?: string,
+  unknown?: string,
+): JudgedProperty {
+  const [unit, ifNone] = EVIDENCE[rule];
+  const times = unread === undefined ? (judge.evidence.get(rule) ?? 0) : 0;
+  const unsynced = findings.find(({ place }) => place && NEEDS_SYNC[place] === rule)?.title;
+  const lacks =
+    unread ?? unknown ?? (times === 0 ? ifNone : (unsynced ?? (rule.endsWith('Quorum') ? doubtOfQuorums : undefined)));
+  return {
+    ...quorumProperty(rule, words),
+    evidence: { count: times, unit },
+    brokenBy: [rule],
+    ...(lacks && { lacks }),
+  };
+}
+
+function anomalyOf({ rule, place, title, messages: cited }: QuorumFinding, { judge, words }: Reading): Anomaly {
+  const { from, to, sentUs } = cited.at(-1) as FactMessage;
+  const messages = [...new Set(cited)].sort((one, other) => one.sentUs - other.sentUs);
+  const fromUs = messages[0]?.sentUs ?? sentUs;
+  const restarts = judge.startsOf(from).filter((timeUs) => fromUs < timeUs && timeUs <= sentUs);
+  const events = [
+    ...messages.map((message) => [message.sentUs, describeMessage(message, sentUs, words)] as const),
+    ...restarts.slice(-1).map((timeUs) => [timeUs, `${from} restarts`] as const),
+  ].sort(([one], [other]) => one - other);
+  const conclusion =
+    rule === 'PersistentBeforeAnswer'
+      ? 'A power failure could make it forget that promise.'
+      : quorumProperty(rule, words).statement;
+  return {
+    kind: rule,
+    ...(place && { place }),
+    title,
+    story: [...events.map(([timeUs, what]) => `${showTime(timeUs)}: ${what}.`), conclusion],
+    operations: [],
+    nodes: [...new Set([from, to, ...messages.map((message) => message.from)])],
+    fromUs: sentUs,
+    toUs: sentUs,
+  };
+}
+
+function describeMessage(
+  { from, to, type, facts = {}, sentUs, deliveredUs }: FactMessage,
+  endUs: number,
+  words: QuorumWords,
+): string {
+  const isLate = deliveredUs !== undefined && deliveredUs <= endUs && deliveredUs - sentUs > 50_000;
+  return `${from} ${enumerated(describeFacts(facts, words))} (${type} to ${to}${isLate ? `, which arrives at ${showTime(deliveredUs)}` : ''})`;
+}
