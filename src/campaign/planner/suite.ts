@@ -203,6 +203,7 @@ async function whyUnplayable(
 export async function whyNotSteered({ target, hasClients }: RunDrawer): Promise<string | undefined> {
   const { system, catalogue } = target;
   if (!hasClients || target.declaresNoLeader(target.plain(0))) return 'it needs clients, and nodes that elect a leader';
+  if (system.peerMessages?.(target.chosenOptions)?.facts) return "the cases are written for Raft's messages";
   const simulator = [...catalogue.backends.values()].find(({ name }) => traitsOf(name, catalogue).virtualTime);
   if (!simulator || !isBuiltInNemesis(RAFT_STEPS, catalogue))
     return `it needs Assay's simulator and its nemesis ${RAFT_STEPS}`;
