@@ -89,6 +89,12 @@ export interface SlotRecord {
   chosen?: { readonly epoch: EpochRecord; readonly value: number | undefined; readonly by: readonly FactMessage[] };
 }
 
+interface WholeLog {
+  readonly epoch: EpochRecord;
+  readonly upTo: number;
+  readonly message: FactMessage;
+}
+
 /** What the messages have shown of one log. */
 export class Instance {
   readonly epochs = new Map<string, EpochRecord>();
@@ -96,10 +102,9 @@ export class Instance {
   /** Each node's highest promise. Accepting a whole log is one too. */
   readonly promises = new Map<NodeId, { readonly epoch: EpochRecord; readonly message: FactMessage }>();
   /** The whole log that each node must still have. */
-  readonly logs = new Map<
-    NodeId,
-    { readonly epoch: EpochRecord; readonly upTo: number; readonly message: FactMessage }
-  >();
+  readonly logs = new Map<NodeId, WholeLog>();
+  /** The log with which each node's latest leader began. The node must have it once it reports a log of that epoch. */
+  readonly inherited = new Map<NodeId, WholeLog>();
   /** The slots with a proposal. Those that are chosen leave it only now and then. */
   readonly open = new SortedSlots();
   readonly chosen = new SortedSlots();

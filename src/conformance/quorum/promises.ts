@@ -44,6 +44,11 @@ export function onProposalDelivered(
   const log = instance.logs.get(node);
   // It may replace the end of its log, and crash before it has stored the rest.
   if (log && after < log.upTo && !epoch.isBefore(log.epoch)) instance.logs.set(node, { ...log, upTo: after });
+  const begun = instance.inherited.get(node);
+  if (begun?.epoch.isBefore(epoch) && after < begun.upTo) instance.inherited.set(node, { ...begun, upTo: after });
+  const upTo = message.facts?.inherited;
+  if (upTo !== undefined && (!begun || begun.epoch.isBefore(epoch)))
+    instance.inherited.set(node, { epoch, upTo, message });
   // A proposal without values still asks for the log before it.
   for (
     let slot = Math.max(first - Number(values.length === 0), acceptor.reached + 1);
@@ -145,6 +150,7 @@ export function checkReport(
     if ((compareEpochs(log.epoch, had.epoch.epoch) || log.upTo - had.upTo) < 0)
       context.report('PromiseComplete', title, [had.message, message]);
   }
+  if (log) checkInherited(instance, message, log);
   if (!entries || !epoch) return;
   const { fromSlot } = epoch.request?.facts ?? {};
   const reported = new Map(entries.map((entry) => [entry.slot, entry.epoch]));
@@ -163,6 +169,19 @@ export function checkReport(
       const title = `${node} promised ${epoch.name} without reporting that it had accepted ${instance.slotName(slot)} in ${offer.epoch.name}`;
       context.report('PromiseComplete', title, [offer.message, acceptance, epoch.request, message]);
     }
+}
+
+/** A node that has stored an epoch without its log may be elected before those that have the log. */
+function checkInherited(instance: Instance, message: FactMessage, log: NonNullable<QuorumFacts['log']>): void {
+  const { context } = instance;
+  const { from: node } = message;
+  const begun = instance.inherited.get(node);
+  if (!begun || compareEpochs(log.epoch, begun.epoch.epoch) !== 0) return;
+  const { sentUs } = begun.message;
+  if (sentUs <= (context.forgotUs.get(node) ?? -1) || context.hadUnknown('to', node, sentUs)) return;
+  context.checked('PromiseComplete');
+  const title = `${node} reported a log of ${begun.epoch.name} that ends at ${instance.slotName(log.upTo)}, although its leader began with ${instance.slotName(begun.upTo)}`;
+  if (log.upTo < begun.upTo) context.report('PromiseComplete', title, [begun.message, message]);
 }
 
 function checkSync(

@@ -38,10 +38,14 @@ export interface QuorumFacts<Value = unknown> {
   /** It leads the epoch. Default: whether it has `proposed`. False for a node that passes its leader's proposals on. */
   readonly led?: boolean | undefined;
   readonly proposed?: Proposal<Value> | undefined;
+  /** With `proposed`: the last slot that the leader has taken over from earlier epochs. A `log` of this epoch must reach it. */
+  readonly inherited?: number | undefined;
   /** It has stored these proposals of the epoch. */
   readonly accepted?: Slots | undefined;
   /** It knows that these slots are chosen. */
   readonly committed?: (Slots & { readonly value?: Value }) | undefined;
+  /** How many nodes vote, if it shows that. Quorums are counted by the least such number. */
+  readonly voters?: number | undefined;
   /** The facts are only possible. They cost the ticks, and never make a violation. */
   readonly isGuess?: boolean | undefined;
 }

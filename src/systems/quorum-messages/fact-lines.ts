@@ -34,11 +34,13 @@ const factsSchema = z
     proposed: z
       .strictObject({ slot: whole.exactOptional(), values: z.array(value), after: whole.optional() })
       .optional(),
+    inherited: whole.optional(),
     accepted: z.strictObject(slots).refine(hasOne, SLOTS).optional(),
     committed: z
       .strictObject({ ...slots, value: value.exactOptional() })
       .refine(hasOne, SLOTS)
       .optional(),
+    voters: whole.optional(),
     isGuess: flag,
   })
   .refine((facts) => facts.epoch !== undefined || !NEED_EPOCH.some((name) => facts[name]), {

@@ -120,6 +120,7 @@ export class FactReader extends ConnectionFollower<Numbered> {
     else this.noteUnknown(type);
     if (facts?.proposed) own.last = message;
     open.isOfProtocol = true;
+    if (facts?.voters) this.voters.noteSize(facts.voters);
     this.fewestVoters = Math.min(this.fewestVoters, this.voters.fewest(this.settings.votersAt?.(timeUs, message.from)));
     this.save(message);
     this.judge.sent(message);

@@ -3,6 +3,7 @@ import { changedSettings } from '../shared/changed-settings.js';
 import { installJava } from '../shared/java.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from '../shared/own-server.js';
 import { npmClient } from './npm-client.js';
+import { peerMessages } from './peer-messages.js';
 
 /** Installs the server of Debian's `zookeeperd`. */
 export const INSTALL_COMMAND = installJava('libzookeeper-java');
@@ -88,6 +89,7 @@ export default defineSystem({
     leastNodes: 2,
   },
   observation: {
+    peerMessages,
     // A server notes the digest of its tree at every 128th transaction of an epoch.
     async stateDigest(requests, node) {
       const reply = await requests.request(node, { method: 'GET', path: '/commands/hash', timeoutMs: 1000 });
