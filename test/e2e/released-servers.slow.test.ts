@@ -51,5 +51,6 @@ describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published relea
   it('of zookeeper shrinks to two members and grows again, and its nodes agree on them', async () => {
     const record = await validRun(ZOOKEEPER, 'membership:change=shrink,interval=1s,duration=3s,rounds=1', 10);
     expect(summaryOf(record, 'reported-status')).toContain('The nodes agreed on the members.');
+    expect(summaryOf(record, 'quorum-messages')).toMatch(/messages break no safety property of Zab/);
   });
 });

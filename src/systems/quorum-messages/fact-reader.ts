@@ -134,7 +134,7 @@ export class FactReader extends ConnectionFollower<Numbered> {
   }
 
   protected isForeign(_: string, why: string): boolean {
-    this.firstForeign ??= why;
+    this.firstForeign ??= `${why}; to run without this check, give the adapter \`peerMessages: () => undefined\``;
     return true;
   }
 
