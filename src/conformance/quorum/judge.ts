@@ -7,7 +7,14 @@ import { onCommitted } from './commits.js';
 import { JudgeContext, type JudgeSettings } from './context.js';
 import { Instance } from './instance.js';
 import { onLed, onProposed } from './leaders.js';
-import { checkReport, noteAcceptance, onAcceptanceSent, onPromiseSent, onProposalDelivered } from './promises.js';
+import {
+  checkLastPromise,
+  checkReport,
+  noteAcceptance,
+  onAcceptanceSent,
+  onPromiseSent,
+  onProposalDelivered,
+} from './promises.js';
 
 /**
  * Checks the rules of `spec/quorum/` on the facts of a cluster's messages, which it gets in the order of time. A violation
@@ -45,6 +52,7 @@ export class QuorumJudge {
     if (epoch && facts.proposed) onProposed(instance, epoch, message, facts.proposed);
     if (epoch && facts.accepted) onAcceptanceSent(instance, epoch, message, facts.accepted);
     if (facts.committed) onCommitted(instance, epoch, message, facts.committed);
+    if (facts.lastPromise !== undefined) checkLastPromise(instance, message, facts.lastPromise);
     if (facts.log || facts.entries) checkReport(instance, epoch, message, facts);
     if (epoch && facts.promised) onPromiseSent(instance, epoch, message);
   }

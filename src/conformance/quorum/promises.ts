@@ -1,6 +1,7 @@
 // The rules of an acceptor: PromiseKept and PromiseComplete, and that it syncs before it answers.
 import {
   compareEpochs,
+  type Epoch,
   type FactMessage,
   type Proposal,
   type QuorumFacts,
@@ -128,6 +129,15 @@ function checkPromiseKept(instance: Instance, epoch: EpochRecord, message: FactM
   const had = promise.facts?.promised ? 'promised' : 'accepted a proposal of';
   const title = `${message.from} accepted ${instance.slotName(slot)} in ${epoch.name}, although it had ${had} ${later.name}`;
   context.report('PromiseKept', title, [promise, proposal, message]);
+}
+
+/** Only a later process cannot have made its report before the promise. */
+export function checkLastPromise({ context, promises }: Instance, message: FactMessage, reported: Epoch): void {
+  const had = promises.get(message.from);
+  if (!had || !context.binds(had.message) || !context.hasRestartedSince(had.message)) return;
+  context.checked('PromiseKept');
+  const title = `${message.from} forgot in a restart that it had promised ${had.epoch.name}`;
+  if (compareEpochs(reported, had.epoch.epoch) < 0) context.report('PromiseKept', title, [had.message, message]);
 }
 
 /** @param epoch that of the message */

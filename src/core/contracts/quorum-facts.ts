@@ -19,7 +19,7 @@ export type Slots = { readonly slot: number; readonly upTo?: never } | { readonl
  * @example { epoch: [2, 1], proposed: { slot: 7, values: ['x=1'] }, committed: { upTo: 6 } }
  */
 export interface QuorumFacts<Value = unknown> {
-  /** Only `committed` and `log` can do without it. */
+  /** Only `committed`, `lastPromise`, `log` and `voters` can do without it. */
   readonly epoch?: Epoch | undefined;
   /** The group, or the slot if each slot has ballots of its own. Each instance is judged by itself. */
   readonly instance?: number | string | undefined;
@@ -29,6 +29,8 @@ export interface QuorumFacts<Value = unknown> {
   readonly fromSlot?: number | undefined;
   /** It will accept nothing of an earlier epoch. */
   readonly promised?: boolean | undefined;
+  /** What it reports as the highest epoch that it has promised. */
+  readonly lastPromise?: Epoch | undefined;
   /** What it reports of a log with holes: each slot that it has accepted, with the epoch of that. */
   readonly entries?: readonly { readonly slot: number; readonly epoch: Epoch }[] | undefined;
   /** What it reports of a log without holes: the epoch in which it was accepted as a whole, and its last slot. */

@@ -72,6 +72,7 @@ export function describeFacts(facts: QuorumFacts, words: QuorumWords): string[] 
     promised && `promises ${epoch}`,
     refused && `refuses, in ${epoch}`,
     led && !proposed && `leads ${epoch}`,
+    facts.lastPromise !== undefined && `reports ${words.epoch} ${showEpoch(facts.lastPromise)} as its last promise`,
     entries && `reports ${count(entries.length, 'entry')}`,
     log && `reports a log ${named(log)} from ${words.epoch} ${showEpoch(log.epoch)}`,
     proposed && `${values.length > 0 ? 'proposes' : 'continues at'} ${named({ slot })}${range}${follows} in ${epoch}`,

@@ -27,6 +27,7 @@ const factsSchema = z
     asked: flag,
     fromSlot: whole.optional(),
     promised: flag,
+    lastPromise: epoch.optional(),
     entries: z.array(z.strictObject({ slot: whole, epoch })).optional(),
     log: z.strictObject({ epoch, upTo: whole }).optional(),
     refused: flag,

@@ -32,7 +32,7 @@ const NEEDS_CHANGE = 'try --nemesis partition:target=leader';
 
 /** The unit of each rule's evidence, and why a run may have none. */
 const EVIDENCE: Readonly<Record<QuorumRule, readonly [unit: string, ifNone: string]>> = {
-  PromiseKept: ['late proposal', `no proposal reached a node that had promised more; ${NEEDS_CHANGE}`],
+  PromiseKept: ['check', `no proposal reached a node that had promised more; ${NEEDS_CHANGE}`],
   PromiseComplete: ['report', `no promise had to report an acceptance; ${NEEDS_CHANGE}`],
   ElectionQuorum: ['election', `no leader was elected; ${NEEDS_CHANGE}`],
   OneLeader: ['leader', 'no node led'],

@@ -28,6 +28,7 @@ const commits = ({ epoch, isObserver, zxid }: Body): QuorumFacts =>
 
 const facts = {
   vote: ({ log, voters }) => ({ log, voters }),
+  FOLLOWERINFO: ({ zxid }) => ({ lastPromise: zxid / PER_EPOCH }),
   LEADERINFO: ({ epoch }) => ({ epoch, asked: true }),
   // A server that has promised the epoch before, perhaps to another leader, reports no epoch of its own.
   ACKEPOCH: ({ epoch, log }) => (log ? { epoch, promised: true, log } : {}),
@@ -50,7 +51,7 @@ const facts = {
   COMMIT: commits,
   COMMITANDACTIVATE: commits,
   ...Object.fromEntries(
-    ['hello', 'FOLLOWERINFO', 'OBSERVERINFO', 'REQUEST', 'PING', 'REVALIDATE', 'SYNC'].map((type) => [type, nothing]),
+    ['hello', 'OBSERVERINFO', 'REQUEST', 'PING', 'REVALIDATE', 'SYNC'].map((type) => [type, nothing]),
   ),
 } satisfies Record<string, (body: Body) => QuorumFacts> as FactLines;
 

@@ -202,6 +202,15 @@ describe("Zab's rules", () => {
     expect(ensemble.restart(1, 1, last).broken).toEqual(broken);
   });
 
+  it.each([
+    [1, []],
+    [0, ['PromiseKept']],
+  ])('a follower of epoch 1 that restarts with the promise %i breaks %j', (promised, broken) => {
+    const ensemble = begun().ensemble.restart(2, 1, SECOND);
+    ensemble.connect(2, 1)('opener', packet('FOLLOWERINFO', zxid(promised), long(2)));
+    expect(ensemble.broken).toEqual(broken);
+  });
+
   it('a snapshot at the beginning of an epoch stands for the transaction before that', () => {
     const { ensemble } = begun();
     ensemble.join(2, 3, 2, [1, SECOND]).send('DIFF', SECOND).finish();
