@@ -1,3 +1,4 @@
+import type { Sample } from './draft.js';
 import type { QuorumFinding } from '../../conformance/quorum/context.js';
 import { QuorumJudge } from '../../conformance/quorum/judge.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
@@ -32,6 +33,8 @@ export interface FactSettings extends ConnectionSettings {
   /** When the load began, or infinity before that. */
   readonly loadUs?: () => Micros;
   readonly save?: ((file: string, line: string) => void) | undefined;
+  /** Gets each message without sure facts. */
+  readonly onUnknown?: (type: string, sample: Sample) => void;
   readonly onMessage?: (message: FactMessage) => void;
 }
 
@@ -117,7 +120,7 @@ export class FactReader extends ConnectionFollower<Numbered> {
       facts: isStale ? { ...facts, isGuess: true } : facts,
     };
     if (facts && !facts.isGuess) this.counts.judged++;
-    else this.noteUnknown(type);
+    else this.noteUnknown(type, { body, request: asked });
     if (facts?.proposed) own.last = message;
     open.isOfProtocol = true;
     if (facts?.voters) this.voters.noteSize(facts.voters);
@@ -144,7 +147,8 @@ export class FactReader extends ConnectionFollower<Numbered> {
     this.judge.delivered(timeUs, { ...link, sentUs: timeUs, type: 'unread' });
   }
 
-  private noteUnknown(type: string): void {
+  private noteUnknown(type: string, sample: Sample = { body: {} }): void {
+    this.settings.onUnknown?.(type, sample);
     if (this.unknownTypes.size < MOST.unknownTypes) this.unknownTypes.add(type);
   }
 

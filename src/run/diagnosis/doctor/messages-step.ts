@@ -1,3 +1,4 @@
+import { checkFacts, type RecordedTraffic, suggestFacts } from './facts-advice.js';
 import { readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -53,7 +54,7 @@ interface SeenType {
   readonly isKnown: boolean;
 }
 
-/** Keeps the first traffic between the servers, and finds out how Raft's messages can be read from it. */
+/** Keeps the first traffic between the servers, and finds out how their messages can be read from it. */
 export class MessagesStep {
   private readonly traffic: (readonly [Micros, PeerTraffic])[] = [];
   private readonly ports = new Set<number>();
@@ -86,6 +87,7 @@ export class MessagesStep {
   conclude(): StepResult | undefined {
     const given = this.plan.system.peerMessages?.(this.plan.systemOptions);
     if (!given) return this.bytes > 0 ? this.suggest() : undefined;
+    if (given.facts) return checkFacts({ ...given, facts: given.facts }, this.recorded);
     const { judged, unread, types } = this.read(given);
     const { causes, settled } = this.settle(given);
     const read = `read ${count(judged, 'message')} of Raft between the servers`;
@@ -122,6 +124,10 @@ export class MessagesStep {
     return { causes, named: given, settled: withLinesOf([...doubts.values()]) };
   }
 
+  private get recorded(): RecordedTraffic {
+    return { nodes: nodeIdsOfRun(this.plan.options), traffic: this.traffic, ports: this.usualPorts ?? [] };
+  }
+
   private get adapterFolder(): string {
     return dirname(fileOf(this.plan.system) ?? 'systems/adapter.ts');
   }
@@ -141,6 +147,12 @@ export class MessagesStep {
     const score = ({ judged, types }: Reading) =>
       judged > 0 || [...types.values()].some(({ kind }) => kind) ? 2 : Math.min(1, types.size);
     const [best] = readings.toSorted((one, other) => score(other) - score(one) || other.judged - one.judged);
+    for (const { given } of best?.judged ? [] : readings.filter((each) => score(each) > 0)) {
+      const { ports = [], ...format } = given;
+      const plain = this.usualPorts?.includes(ports[0] as number) === false ? given : format;
+      const draft = suggestFacts(plain, this.recorded, lineOf(plain, adapter));
+      if (draft) return draft;
+    }
     if (best === undefined || score(best) < (methods.size > 0 ? 2 : 1)) {
       const tls = readings.some(({ unread }) => unread?.includes('TLS'));
       if (methods.size === 0 && tls)
@@ -173,7 +185,7 @@ export class MessagesStep {
       const other = `\nNo shipped decoder reads all of ${enumerated(unreadable)}. If Raft is there, write one: ${MANUAL}`;
       return hint(
         `the servers speak ${format.decoder}, without Raft's names${describe(types)}`,
-        `fill in and add\n${line}${unreadable.length > 0 ? other : ''}`,
+        `fill in and add\n${line}${unreadable.length > 0 ? other : ''}\nFor Paxos or a similar protocol, see \`assay docs quorum-protocols\`.`,
       );
     }
     const more = isUsual || ports.length === 1 ? '' : '\nAlso list the ports of the further nodes of a larger cluster.';

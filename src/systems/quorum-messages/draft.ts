@@ -1,0 +1,104 @@
+// Drafts an adapter's `facts` from the names of the types and fields in its servers' traffic.
+import type { NamedMessage } from '../../core/contracts/peer-messages.js';
+import { isRecord } from '../decoders/named.js';
+import { normalizeName, wholeNumberIn } from '../raft-messages/fields.js';
+import { sourceOf } from '../raft-messages/mapping.js';
+
+type Body = NamedMessage['body'];
+
+/** The first message of a type, and the request that it answers. */
+export interface Sample {
+  readonly body: Body;
+  readonly request?: Body | undefined;
+}
+
+export interface Draft {
+  /** Source code for `facts`, a line for each type. */
+  readonly lines: readonly string[];
+  /** The types that it could not place. */
+  readonly unplaced: readonly string[];
+}
+
+const ANSWER = '(ok|ack|reply|resp|response|result|answer)';
+const ASK = '(req|request|args)?';
+
+/** By the end of a type's name. The first that fits counts. */
+const KINDS = Object.entries({
+  refused: /(nack|reject(ed)?|notaccepted)$/,
+  promised: RegExp(`(promise|p1b|phase1b|doviewchange|prepare${ANSWER})$`),
+  accepted: RegExp(`(accepted|p2b|phase2b|(accept|propose)${ANSWER})$`),
+  asked: RegExp(`(prepare|p1a|phase1a|startviewchange)${ASK}$`),
+  proposed: RegExp(`(accept(sync|decide)?|propos(e|al)|p2a|phase2a|startview)${ASK}$`),
+  committed: RegExp(`(commit|decided?|learn|chosen|p3)${ASK}$`),
+  led: RegExp(`heartbeat${ASK}$`),
+});
+
+const FIELDS = {
+  epoch: /^(ballot|bal|view|epoch|proposal|n$|round$)/,
+  slot: /^(slot|instance|inst|op)(id|num|number)?$|^(log)?(index|idx)$/,
+  upTo: /^(accepted|match|last)(idx|index)$|^op(num|number)$/,
+  fromSlot: /^(from|first|start)(slot|index|idx|instance)/,
+  commit: /^(commit|committed|decided)(idx|index|num|number|upto)?$/,
+  value: /^(value|val|v|command|cmd|op)$/,
+  values: /^(entries|values|commands|log|suffix)$/,
+  outcome: /^(ok|success|accepted|granted|promised)$/,
+};
+
+/**
+ * Names suggest what a message means, but cannot prove it: `accepted_idx` may be a length, and `slot` may stand for all slots up
+ * to it. So each line is a guess until its user has confirmed it.
+ */
+export function draftFacts(samples: ReadonlyMap<string, Sample>): Draft | undefined {
+  const lastNames = [...samples.keys()].map(keyOf);
+  const drafts = [...samples].map(([type, sample], at) => {
+    const key = lastNames.filter((each) => each === lastNames[at]).length > 1 ? type : (lastNames[at] as string);
+    return { key: /^[a-z_]\w*$/i.test(key) ? key : sourceOf(key), type, facts: factsIn(type, sample, [...samples.keys()]) };
+  });
+  if (!['proposed:', 'accepted:'].every((fact) => drafts.some(({ facts }) => facts?.includes(fact)))) return undefined;
+  return {
+    lines: drafts.map(({ key, facts }) =>
+      facts === undefined ? `${key}: () => undefined, // not placed; return {} if it has no bearing on the rules` : `${key}: (m${/\brequest\./.test(facts) ? ', { request }' : ''}) => ({ ${facts} }),`,
+    ),
+    unplaced: drafts.filter(({ facts }) => facts === undefined).map(({ type }) => type),
+  };
+}
+
+function keyOf(type: string): string {
+  return /[^/]+(\/answer)?$/.exec(type)?.[0] ?? type;
+}
+
+function factsIn(type: string, { body, request = {} }: Sample, allTypes: readonly string[]): string | undefined {
+  const name = normalizeName(type).replace(/\W/g, '');
+  // Viewstamped Replication calls its second phase Prepare.
+  const isOfViews = find({ m: body }, FIELDS.epoch, isEpoch)?.source.toLowerCase().includes('view') || allTypes.some((each) => /viewchange/i.test(each));
+  const [kind] = KINDS.find(([, names]) => names.test(isOfViews ? name.replace('prepare', 'accept') : name)) ?? [];
+  const field = (part: keyof typeof FIELDS, fits: (value: unknown) => boolean = isWhole) =>
+    find({ m: body, ...(kind === 'promised' || kind === 'accepted' ? { request } : {}) }, FIELDS[part], fits);
+  const [slot, upTo, fromSlot, commit] = (['slot', 'upTo', 'fromSlot', 'commit'] as const).map((part) => field(part)?.source);
+  const [value, values] = [field('value', () => true)?.source, field('values', Array.isArray)?.source];
+  const outcome = find({ m: body }, FIELDS.outcome, (each) => typeof each === 'boolean')?.source;
+  const ifGranted = (fact: string): string => (outcome ? `${outcome} ? ${fact} : undefined` : fact);
+  const announced = commit && `committed: { upTo: ${commit} }`;
+  const said = {
+    refused: ['refused: true'],
+    promised: [`promised: ${outcome ?? true}`],
+    accepted: [(upTo ?? slot) && `accepted: ${ifGranted(upTo ? `{ upTo: ${upTo} }` : `{ slot: ${slot} }`)}`],
+    asked: ['asked: true', fromSlot && `fromSlot: ${fromSlot}`],
+    proposed: [(values ?? value) && `proposed: { ${slot && !values ? `slot: ${slot}, ` : ''}values: ${values ?? `[${value}]`} }`, announced],
+    committed: [slot ? `committed: { slot: ${slot}${value ? `, value: ${value}` : ''} }` : announced],
+    led: ['led: true', announced],
+  }[kind ?? ''];
+  const epoch = field('epoch', isEpoch);
+  if (!said?.[0] || (!epoch && kind !== 'committed')) return undefined;
+  const parts = isRecord(epoch?.value) ? Object.keys(epoch.value).map((part) => `${epoch.source}.${part}`) : undefined;
+  return [epoch && `epoch: ${parts ? `[${parts.join(', ')}]` : epoch.source}`, ...said, 'isGuess: true'].filter(Boolean).join(', ');
+}
+
+const isWhole = (value: unknown): boolean => Number.isSafeInteger(wholeNumberIn(value));
+const isEpoch = (value: unknown): boolean => isWhole(value) || (typeof value === 'object' && value !== null && Object.values(value).some(isWhole));
+
+/** The first field with such a name and value, and the code that reads it. */
+function find(bodies: Readonly<Record<string, Body>>, names: RegExp, fits: (value: unknown) => boolean): { source: string; value: unknown } | undefined {
+  const fields = Object.entries(bodies).flatMap(([variable, body]) => Object.entries(body).map(([name, value]) => ({ name, value, source: `${variable}.${name}` })));
+  return fields.find(({ name, value }) => /^\w+$/.test(name) && names.test(normalizeName(name)) && fits(value));
+}
