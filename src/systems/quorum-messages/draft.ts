@@ -37,6 +37,7 @@ const FIELDS = {
   epoch: /^(ballot|bal|view|epoch|proposal|n$|round$)/,
   slot: /^(slot|instance|inst|op)(id|num|number)?$|^(log)?(index|idx)$/,
   upTo: /^(accepted|match|last)(idx|index)$|^op(num|number)$/,
+  logEpoch: /^(lastnormalview|naccepted|acceptedballot|acceptedround)$/,
   fromSlot: /^(from|first|start)(slot|index|idx|instance)/,
   commit: /^(commit|committed|decided)(idx|index|num|number|upto)?$/,
   value: /^(value|val|v|command|cmd|op)$/,
@@ -52,12 +53,18 @@ export function draftFacts(samples: ReadonlyMap<string, Sample>): Draft | undefi
   const lastNames = [...samples.keys()].map(keyOf);
   const drafts = [...samples].map(([type, sample], at) => {
     const key = lastNames.filter((each) => each === lastNames[at]).length > 1 ? type : (lastNames[at] as string);
-    return { key: /^[a-z_]\w*$/i.test(key) ? key : sourceOf(key), type, facts: factsIn(type, sample, [...samples.keys()]) };
+    return {
+      key: /^[a-z_]\w*$/i.test(key) ? key : sourceOf(key),
+      type,
+      facts: factsIn(type, sample, [...samples.keys()]),
+    };
   });
   if (!['proposed:', 'accepted:'].every((fact) => drafts.some(({ facts }) => facts?.includes(fact)))) return undefined;
   return {
     lines: drafts.map(({ key, facts }) =>
-      facts === undefined ? `${key}: () => undefined, // not placed; return {} if it has no bearing on the rules` : `${key}: (m${/\brequest\./.test(facts) ? ', { request }' : ''}) => ({ ${facts} }),`,
+      facts === undefined
+        ? `${key}: () => undefined, // not placed; return {} if it has no bearing on the rules`
+        : `${key}: (m${/\brequest\./.test(facts) ? ', { request }' : ''}) => ({ ${facts} }),`,
     ),
     unplaced: drafts.filter(({ facts }) => facts === undefined).map(({ type }) => type),
   };
@@ -70,35 +77,55 @@ function keyOf(type: string): string {
 function factsIn(type: string, { body, request = {} }: Sample, allTypes: readonly string[]): string | undefined {
   const name = normalizeName(type).replace(/\W/g, '');
   // Viewstamped Replication calls its second phase Prepare.
-  const isOfViews = find({ m: body }, FIELDS.epoch, isEpoch)?.source.toLowerCase().includes('view') || allTypes.some((each) => /viewchange/i.test(each));
+  const isOfViews =
+    find({ m: body }, FIELDS.epoch, isEpoch)?.source.toLowerCase().includes('view') ||
+    allTypes.some((each) => /viewchange/i.test(each));
   const [kind] = KINDS.find(([, names]) => names.test(isOfViews ? name.replace('prepare', 'accept') : name)) ?? [];
   const field = (part: keyof typeof FIELDS, fits: (value: unknown) => boolean = isWhole) =>
     find({ m: body, ...(kind === 'promised' || kind === 'accepted' ? { request } : {}) }, FIELDS[part], fits);
-  const [slot, upTo, fromSlot, commit] = (['slot', 'upTo', 'fromSlot', 'commit'] as const).map((part) => field(part)?.source);
+  const [slot, upTo, fromSlot, commit] = (['slot', 'upTo', 'fromSlot', 'commit'] as const).map(
+    (part) => field(part)?.source,
+  );
   const [value, values] = [field('value', () => true)?.source, field('values', Array.isArray)?.source];
   const outcome = find({ m: body }, FIELDS.outcome, (each) => typeof each === 'boolean')?.source;
   const ifGranted = (fact: string): string => (outcome ? `${outcome} ? ${fact} : undefined` : fact);
+  const [epoch, logEpoch] = [epochIn(field('epoch', isEpoch)), epochIn(field('logEpoch', isEpoch))];
+  const first = values ? values.endsWith('.log') && '1' : slot;
   const announced = commit && `committed: { upTo: ${commit} }`;
   const said = {
     refused: ['refused: true'],
-    promised: [`promised: ${outcome ?? true}`],
+    promised: [`promised: ${outcome ?? true}`, logEpoch && upTo && `log: { epoch: ${logEpoch}, upTo: ${upTo} }`],
     accepted: [(upTo ?? slot) && `accepted: ${ifGranted(upTo ? `{ upTo: ${upTo} }` : `{ slot: ${slot} }`)}`],
     asked: ['asked: true', fromSlot && `fromSlot: ${fromSlot}`],
-    proposed: [(values ?? value) && `proposed: { ${slot && !values ? `slot: ${slot}, ` : ''}values: ${values ?? `[${value}]`} }`, announced],
+    proposed: [
+      (values ?? value) && `proposed: { ${first ? `slot: ${first}, ` : ''}values: ${values ?? `[${value}]`} }`,
+      announced,
+    ],
     committed: [slot ? `committed: { slot: ${slot}${value ? `, value: ${value}` : ''} }` : announced],
     led: ['led: true', announced],
   }[kind ?? ''];
-  const epoch = field('epoch', isEpoch);
   if (!said?.[0] || (!epoch && kind !== 'committed')) return undefined;
-  const parts = isRecord(epoch?.value) ? Object.keys(epoch.value).map((part) => `${epoch.source}.${part}`) : undefined;
-  return [epoch && `epoch: ${parts ? `[${parts.join(', ')}]` : epoch.source}`, ...said, 'isGuess: true'].filter(Boolean).join(', ');
+  return [epoch && `epoch: ${epoch}`, ...said, 'isGuess: true'].filter(Boolean).join(', ');
+}
+
+/** A ballot that is an object becomes the list of its fields. */
+function epochIn(field: ReturnType<typeof find>): string | undefined {
+  const parts = isRecord(field?.value) && Object.keys(field.value).map((part) => `${field.source}.${part}`);
+  return parts ? `[${parts.join(', ')}]` : field?.source;
 }
 
 const isWhole = (value: unknown): boolean => Number.isSafeInteger(wholeNumberIn(value));
-const isEpoch = (value: unknown): boolean => isWhole(value) || (typeof value === 'object' && value !== null && Object.values(value).some(isWhole));
+const isEpoch = (value: unknown): boolean =>
+  isWhole(value) || (typeof value === 'object' && value !== null && Object.values(value).some(isWhole));
 
 /** The first field with such a name and value, and the code that reads it. */
-function find(bodies: Readonly<Record<string, Body>>, names: RegExp, fits: (value: unknown) => boolean): { source: string; value: unknown } | undefined {
-  const fields = Object.entries(bodies).flatMap(([variable, body]) => Object.entries(body).map(([name, value]) => ({ name, value, source: `${variable}.${name}` })));
+function find(
+  bodies: Readonly<Record<string, Body>>,
+  names: RegExp,
+  fits: (value: unknown) => boolean,
+): { source: string; value: unknown } | undefined {
+  const fields = Object.entries(bodies).flatMap(([variable, body]) =>
+    Object.entries(body).map(([name, value]) => ({ name, value, source: `${variable}.${name}` })),
+  );
   return fields.find(({ name, value }) => /^\w+$/.test(name) && names.test(normalizeName(name)) && fits(value));
 }

@@ -1,4 +1,3 @@
-import type { Sample } from './draft.js';
 import type { QuorumFinding } from '../../conformance/quorum/context.js';
 import { QuorumJudge } from '../../conformance/quorum/judge.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
@@ -19,6 +18,7 @@ import {
 } from '../decoders/connections.js';
 import { isRecord } from '../decoders/named.js';
 import { quorumTable, Voters } from '../raft-messages/voters.js';
+import type { Sample } from './draft.js';
 import { factsOf, typeOf } from './fact-lines.js';
 import { verdictOnFacts } from './verdict.js';
 
@@ -121,7 +121,8 @@ export class FactReader extends ConnectionFollower<Numbered> {
     };
     if (facts && !facts.isGuess) this.counts.judged++;
     else this.noteUnknown(type, { body, request: asked });
-    if (facts?.proposed) own.last = message;
+    // An unknown message may be a proposal too.
+    if (!facts || facts.isGuess || facts.proposed) own.last = message;
     open.isOfProtocol = true;
     if (facts?.voters) this.voters.noteSize(facts.voters);
     this.fewestVoters = Math.min(this.fewestVoters, this.voters.fewest(this.settings.votersAt?.(timeUs, message.from)));

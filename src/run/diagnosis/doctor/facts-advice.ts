@@ -42,9 +42,16 @@ function describe(samples: ReadonlyMap<string, Sample>): string {
 export function checkFacts(given: PeerMessages & { readonly facts: FactLines }, recorded: RecordedTraffic): StepResult {
   const { check, samples } = read(given, recorded);
   const judged = `read ${count(Number(check.facts.judged), 'message')} between the servers`;
-  if (check.verdict === 'invalid') return warning(check.summary, `In a healthy cluster, suspect the \`facts\` first: does each slot count from the same number? See ${MANUAL}.`);
+  if (check.verdict === 'invalid')
+    return warning(
+      check.summary,
+      `In a healthy cluster, suspect the \`facts\` first: does each slot count from the same number? See ${MANUAL}.`,
+    );
   if (samples.size > 0 && !check.lacks?.includes('the line `'))
-    return warning(`${judged}, but these types are unknown or guessed, which costs all ticks:${describe(samples)}`, `Give each a line without \`isGuess\`. See ${MANUAL}.`);
+    return warning(
+      `${judged}, but these types are unknown or guessed, which costs all ticks:${describe(samples)}`,
+      `Give each a line without \`isGuess\`. See ${MANUAL}.`,
+    );
   return check.lacks ? warning(`the messages would not be checked: ${check.lacks}`, `See ${MANUAL}.`) : ok(judged);
 }
 

@@ -1,4 +1,3 @@
-import { checkFacts, type RecordedTraffic, suggestFacts } from './facts-advice.js';
 import { readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -29,6 +28,7 @@ import { PeerReader } from '../../../systems/raft-messages/peer-reader.js';
 import { Translator } from '../../../systems/raft-messages/translator.js';
 import { fileOf, isUsersPlugin } from '../../catalogue/plugin-files.js';
 import type { RunPlan } from '../../plan/plan-run.js';
+import { checkFacts, type RecordedTraffic, suggestFacts } from './facts-advice.js';
 import { ok, type StepResult, skipped, warning } from './step.js';
 
 const MOST = { bytes: 4 * 2 ** 20, events: 10_000, types: 8, known: 200, protos: 20, rounds: 5 };

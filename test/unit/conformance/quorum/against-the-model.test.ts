@@ -26,8 +26,10 @@ function judged(
   facts = LINES,
 ): Transcript {
   const cluster = new Transcript(nodes, { facts });
-  // The judge counts a quorum only if the lines show acceptances at all.
-  cluster.send('n1', 'n2', { type: 'Accept', epoch: 0, slot: 0 });
+  // The judge misses an acceptance or a commit only if the lines show such facts at all.
+  cluster
+    .send('n1', 'n2', { type: 'Accept', epoch: 0, slot: 0 })
+    .send('n1', 'n2', { type: 'Commit', slot: 0, value: 0 });
   const deliveries = new Map<string, () => void>();
   for (const [at, { action, node = 0, message, sent = [] }] of steps.entries()) {
     if (action === 'Restart') cluster.restart(nodeName(node));

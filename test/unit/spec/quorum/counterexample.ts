@@ -11,7 +11,7 @@ export const RULES_AND_DEFECTS = Object.keys(DEFECTS).map(
 
 /**
  * A shortest behaviour of three nodes in which the defect breaks this very rule. Only n2 answers requests, and it never
- * campaigns: no message would show what a node promises itself.
+ * campaigns: no message would show what a node promises itself. Agreement can break only with more roles.
  */
 export function counterexample(rule: string, defect: string): Counterexample | undefined {
   const restarts = Number(['forgets-promise', 'resumes-epoch'].includes(defect));
@@ -20,8 +20,11 @@ export function counterexample(rule: string, defect: string): Counterexample | u
     const isAnswer = ['HandlePrepare', 'HandlePropose'].includes(step.name);
     const holds = (_node: unknown, _input: unknown, self: number) => (self === 1) === isAnswer;
     const role = { name: 'HasRole', statement: 'The node has this role.', holds };
-    return isAnswer || step.name === 'Campaign' ? { ...step, guards: [role, ...step.guards] } : step;
+    return rule !== 'Agreement' && (isAnswer || step.name === 'Campaign')
+      ? { ...step, guards: [role, ...step.guards] }
+      : step;
   };
   const [actions, handlers] = [model.actions.map(withRoles), model.handlers.map(withRoles)];
-  return explore({ ...model, actions, handlers, invariants: model.invariants.filter(({ name }) => name === rule) }).violation;
+  return explore({ ...model, actions, handlers, invariants: model.invariants.filter(({ name }) => name === rule) })
+    .violation;
 }
