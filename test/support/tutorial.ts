@@ -1,11 +1,11 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
 import { COMPILER_FLAGS } from './compiler-flags.js';
 import { IS_NIGHTLY } from './nightly.js';
 import { installCopy, packInto } from './packed-assay.js';
-import { temporaryFolder } from './program.js';
+import { PACKAGE_ROOT, temporaryFolder } from './program.js';
 
 /** Matches a tutorial's code blocks, the names of files to save or change, and the verdicts that it announces. */
 const STEPS =
@@ -19,6 +19,8 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
   const parent = temporaryFolder();
   const folder = join(parent, 'mine');
   for (const name of ['assay', 'mine']) mkdirSync(join(parent, name));
+  for (const [, path = ''] of page.matchAll(/^cp \.\.\/assay\/(\S+)/gm))
+    cpSync(join(PACKAGE_ROOT, path), join(parent, 'assay', path));
   if (IS_NIGHTLY) await packInto(join(parent, 'assay'));
 
   let file = '';

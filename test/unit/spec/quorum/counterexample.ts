@@ -25,6 +25,12 @@ export function counterexample(rule: string, defect: string): Counterexample | u
       : step;
   };
   const [actions, handlers] = [model.actions.map(withRoles), model.handlers.map(withRoles)];
-  return explore({ ...model, actions, handlers, invariants: model.invariants.filter(({ name }) => name === rule) })
-    .violation;
+  const invariants = model.invariants
+    .filter(({ name }) => name === rule)
+    .map((invariant): typeof invariant => ({
+      ...invariant,
+      violation: ({ nodes, shared }) =>
+        invariant.violation({ nodes: rule.startsWith('Promise') ? nodes.slice(1, 2) : nodes, shared }),
+    }));
+  return explore({ ...model, actions, handlers, invariants }).violation;
 }

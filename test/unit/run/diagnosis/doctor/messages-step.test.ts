@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { runInNewContext } from 'node:vm';
+import type { FactLines } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { MessagesStep } from '../../../../../src/run/diagnosis/doctor/messages-step.js';
@@ -95,5 +97,44 @@ describe("the doctor's step for the messages between servers", () => {
       printed({ 7000: recorded('go-gob') }, catalogueOf({ ...REGISTERS, observation: { peerMessages: { decoder } } }));
     expect(await under('net-rpc')).toMatch(/^ok read 5 messages of Raft/);
     expect(await under('json-http')).toMatch(/^warning Raft's properties would not be checked: .*could not be read/);
+  });
+});
+
+describe("the doctor's step for another quorum protocol", () => {
+  const ballot = { round: 2, node: 1 };
+  const PAXOS = lines(
+    { type: 'prepare', ballot, from_slot: 1 },
+    { type: 'prepare_ok', ballot, ok: true },
+    { type: 'accept', ballot, slot: 1, value: 'a' },
+    { type: 'accepted', ballot, slot: 1 },
+    { type: 'gossip', load: 3 },
+  );
+  const withFacts = (facts: FactLines) =>
+    printed(
+      { 7000: PAXOS },
+      catalogueOf({ ...REGISTERS, observation: { peerMessages: { decoder: 'json-lines', ports: 'all', facts } } }),
+    );
+  const drafted = async (): Promise<string> =>
+    /facts: (\{.*\}) \} \},$/s.exec(await printed({ 7000: PAXOS }))?.[1] ?? '';
+
+  it('drafts a line for each type, and says what it could not place', async () => {
+    const text = await printed({ 7000: PAXOS });
+    expect(text).toContain('Assay could not place gossip.');
+    expect(text).toContain(
+      'prepare_ok: (m) => ({ epoch: [m.ballot.round, m.ballot.node], promised: m.ok, isGuess: true }),',
+    );
+  });
+
+  it('takes its own draft for guesses, until the user has confirmed each line', async () => {
+    const draft = await drafted();
+    expect(await withFacts(runInNewContext(`(${draft})`))).toMatch(/^warning read 0 messages .* unknown or guessed/);
+    const confirmed = draft.replaceAll(', isGuess: true', '').replace('() => undefined', '() => ({})');
+    expect(await withFacts(runInNewContext(`(${confirmed})`))).toMatch(/^ok read 5 messages/);
+  });
+
+  it('names a line that reads a wrong field', async () => {
+    expect(await withFacts({ prepare: (m) => ({ epoch: m.n, asked: true }) })).toContain(
+      'the line `prepare` of `facts` returned undefined as `epoch`',
+    );
   });
 });
