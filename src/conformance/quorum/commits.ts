@@ -56,7 +56,7 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
   const offer = instance.offerOf(epoch, slot);
   const acceptances = settings.nodes.flatMap((node) => instance.acceptance('arrived', node, epoch, slot) ?? []);
   const by = [...(offer ? [offer.message] : []), ...acceptances, message];
-  const isJudged = seen.acceptance && (offers.length > 0 || context.unknownUs.from.size === 0);
+  const isJudged = seen.acceptance && (offers.length > 0 || context.unknownUs.to.size === 0);
   if (isJudged) context.checked('CommitQuorum');
   if (isJudged && !founded) {
     const backers = `at most ${offer ? backersOf(instance, epoch, slot, message).length : 0} of ${settings.nodes.length} nodes`;
@@ -67,7 +67,7 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
     );
   }
   // Unknown messages may make any epoch seem to have a quorum, and may hold other proposals.
-  const isClear = founded !== undefined && context.unknownUs.from.size === 0;
+  const isClear = founded !== undefined && context.unknownUs.to.size === 0;
   const isOnly =
     record.offers.every((each) => each.value === offer?.value) &&
     !context.hadUnknown('to', message.from, offer?.message.sentUs ?? 0);
@@ -95,7 +95,8 @@ function backersOf(instance: Instance, epoch: EpochRecord, slot: number, commit?
     (node) =>
       node === leader ||
       instance.acceptance('arrived', node, epoch, slot) ||
-      ((isReported || node === commit?.from) && epoch.of(node).reached >= slot) ||
+      ((isReported || node === commit?.from) &&
+        (epoch.of(node).reached >= slot || context.hadUnknown('to', node, epoch.beganUs))) ||
       context.hadUnknown('from', node, epoch.beganUs),
   );
 }

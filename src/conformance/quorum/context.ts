@@ -35,7 +35,7 @@ export class JudgeContext {
   readonly startsUs = new Map<NodeId, Micros[]>();
   /** When each node has last started without what it had stored. */
   readonly forgotUs = new Map<NodeId, Micros>();
-  /** When an unknown message last came from each node, or to it. */
+  /** When an unknown message last came from each node, or to it. A proposal without a slot counts for its receiver. */
   readonly unknownUs = { from: new Map<NodeId, Micros>(), to: new Map<NodeId, Micros>() };
   readonly leaders = new EpochLeaders<{ readonly node: NodeId; readonly message: FactMessage }, object>();
 

@@ -49,7 +49,7 @@ export class QuorumJudge {
     const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
     if (epoch && facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
     if (epoch && (facts.led ?? facts.proposed)) onLed(instance, epoch, message);
-    if (epoch && facts.proposed) onProposed(instance, epoch, message, facts.proposed);
+    if (epoch && facts.proposed?.slot !== undefined) onProposed(instance, epoch, message, facts.proposed);
     if (epoch && facts.accepted) onAcceptanceSent(instance, epoch, message, facts.accepted);
     if (facts.committed) onCommitted(instance, epoch, message, facts.committed);
     if (facts.lastPromise !== undefined) checkLastPromise(instance, message, facts.lastPromise);
@@ -70,7 +70,8 @@ export class QuorumJudge {
       // A node that has heard of the epoch in another way may have stored it then.
       epoch.of(to).syncsWhenAsked ??= facts.asked ? settings.syncsOf?.(to) : Number.NaN;
       if (facts.promised) getOrAdd(epoch.promises, to, () => new Map()).set(from, message);
-      if (facts.proposed) onProposalDelivered(instance, epoch, message, facts.proposed);
+      if (facts.proposed?.slot !== undefined) onProposalDelivered(instance, epoch, message, facts.proposed);
+      else if (facts.proposed) unknownUs.to.set(to, timeUs);
       if (facts.accepted) noteAcceptance(instance, epoch, message, 'arrived');
     }
   }

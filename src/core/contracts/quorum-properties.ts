@@ -75,7 +75,9 @@ export function describeFacts(facts: QuorumFacts, words: QuorumWords): string[] 
     facts.lastPromise !== undefined && `reports ${words.epoch} ${showEpoch(facts.lastPromise)} as its last promise`,
     entries && `reports ${count(entries.length, 'entry')}`,
     log && `reports a log ${named(log)} from ${words.epoch} ${showEpoch(log.epoch)}`,
-    proposed && `${values.length > 0 ? 'proposes' : 'continues at'} ${named({ slot })}${range}${follows} in ${epoch}`,
+    proposed && proposed.slot === undefined && `proposes in ${epoch}`,
+    proposed?.slot !== undefined &&
+      `${values.length > 0 ? 'proposes' : 'continues at'} ${named({ slot })}${range}${follows} in ${epoch}`,
     accepted && `accepts ${named(accepted)} in ${epoch}`,
     committed && `commits ${named(committed)}`,
   ].filter((clause) => typeof clause === 'string');

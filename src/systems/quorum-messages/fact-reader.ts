@@ -169,10 +169,10 @@ export class FactReader extends ConnectionFollower<Numbered> {
   }
 }
 
-/** Puts a proposal without a slot behind the last one on its connection. Without such a one, it is a guess. */
+/** Puts a proposal without a slot behind the last one on its connection. Without such a one, its slot stays unknown. */
 function continuing(last: FactMessage | undefined, facts: QuorumFacts<number>): QuorumFacts<number> {
   const { epoch, proposed, instance, isGuess } = last?.facts ?? {};
   const isSame = epoch !== undefined && compareEpochs(epoch, facts.epoch ?? 0) === 0 && instance === facts.instance;
-  if (!isSame || isGuess || proposed?.slot === undefined) return { ...facts, isGuess: true };
+  if (!isSame || isGuess || proposed?.slot === undefined) return facts;
   return { ...facts, proposed: { values: [], ...facts.proposed, slot: proposed.slot + proposed.values.length } };
 }

@@ -211,7 +211,7 @@ describe('an answer without a sync since its request', () => {
 });
 
 describe("an adapter's lines", () => {
-  it('place a proposal without a slot behind the last one on its connection, and guess on another', () => {
+  it('place a proposal without a slot behind the last one on its connection, and nowhere on another', () => {
     const next = { epoch: 1, proposed: { values: ['b'] } };
     expect(
       committed()
@@ -219,7 +219,8 @@ describe("an adapter's lines", () => {
         .send('n1', 'n3', propose(1, 2, 'c')).broken,
     ).toEqual(['OneValue']);
     const cluster = committed();
-    cluster.write('n1', 'n2', next, 'new');
+    cluster.write('n1', 'n2', next, 'new')();
+    expect(lacksOf(cluster, 'OneLeader')).toBeUndefined();
     expect(cluster.send('n1', 'n3', propose(1, 2, 'c')).broken).toEqual([]);
   });
 
