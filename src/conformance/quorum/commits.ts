@@ -25,8 +25,8 @@ export function onCommitted(
 function commit(instance: Instance, message: FactMessage, slot: number, value: number | undefined): void {
   const { context } = instance;
   const { seen, settings } = context;
-  const record = instance.slots.get(slot);
-  if (!record) return;
+  const record = value === undefined ? instance.slots.get(slot) : instance.slotOf(slot);
+  if (!record || !instance.latest) return;
   if (record.chosen) {
     const { value: first, by } = record.chosen;
     if (value === undefined || first === undefined) return;
@@ -52,11 +52,12 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
   const inheriting = (): EpochRecord[] =>
     seen.wholeLogs ? [...instance.epochs.values()].filter((each) => !instance.offerOf(each, slot)) : [];
   const founded = candidates.find(hasQuorum) ?? inheriting().findLast(hasQuorum);
-  const epoch = founded ?? candidates[0] ?? (instance.latest as EpochRecord);
+  const epoch = founded ?? candidates[0] ?? instance.latest;
   const offer = instance.offerOf(epoch, slot);
   const acceptances = settings.nodes.flatMap((node) => instance.acceptance('arrived', node, epoch, slot) ?? []);
   const by = [...(offer ? [offer.message] : []), ...acceptances, message];
-  const isJudged = seen.acceptance && (offers.length > 0 || context.unknownUs.to.size === 0);
+  const isJudged =
+    seen.acceptance && (offers.length > 0 || (record.offers.length > 0 && context.unknownUs.to.size === 0));
   if (isJudged) context.checked('CommitQuorum');
   if (isJudged && !founded) {
     const backers = `at most ${offer ? backersOf(instance, epoch, slot, message).length : 0} of ${settings.nodes.length} nodes`;
@@ -70,9 +71,11 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
   const isClear = founded !== undefined && context.unknownUs.to.size === 0;
   const isOnly =
     record.offers.every((each) => each.value === offer?.value) &&
-    !context.hadUnknown('to', message.from, offer?.message.sentUs ?? 0);
+    !(['from', 'to'] as const).some((direction) =>
+      context.hadUnknown(direction, message.from, offer?.message.sentUs ?? 0),
+    );
   record.chosen = {
-    epoch: founded || isJudged ? epoch : (instance.latest as EpochRecord),
+    epoch: founded || isJudged ? epoch : instance.latest,
     value: value ?? (isClear || isOnly ? offer?.value : undefined),
     by,
   };
@@ -95,6 +98,7 @@ function backersOf(instance: Instance, epoch: EpochRecord, slot: number, commit?
     (node) =>
       node === leader ||
       instance.acceptance('arrived', node, epoch, slot) ||
+      epoch.of(node).unplaced.has(slot) ||
       ((isReported || node === commit?.from) &&
         (epoch.of(node).reached >= slot || context.hadUnknown('to', node, epoch.beganUs))) ||
       context.hadUnknown('from', node, epoch.beganUs),

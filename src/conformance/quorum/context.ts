@@ -1,4 +1,4 @@
-import { EpochLeaders, type FactMessage } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import type { QuorumRule, QuorumWords } from '../../core/contracts/quorum-properties.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -37,7 +37,6 @@ export class JudgeContext {
   readonly forgotUs = new Map<NodeId, Micros>();
   /** When an unknown message last came from each node, or to it. A proposal without a slot counts for its receiver. */
   readonly unknownUs = { from: new Map<NodeId, Micros>(), to: new Map<NodeId, Micros>() };
-  readonly leaders = new EpochLeaders<{ readonly node: NodeId; readonly message: FactMessage }, object>();
 
   constructor(readonly settings: JudgeSettings) {}
 

@@ -1,4 +1,10 @@
-import { compareEpochs, type Epoch, type FactMessage, showEpoch } from '../../core/contracts/quorum-facts.js';
+import {
+  compareEpochs,
+  type Epoch,
+  EpochLeaders,
+  type FactMessage,
+  showEpoch,
+} from '../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -39,6 +45,8 @@ export class Acceptor {
   readonly barred = new Map<number, { readonly proposal: FactMessage; readonly promise: FactMessage }>();
   /** Its highest acceptance of a whole log: of those that it has sent, and of those that have arrived. */
   readonly wholeLog: Acceptances = {};
+  /** The slots that it has accepted before any message showed their proposal. */
+  readonly unplaced = new Set<number>();
   /** How many syncs it had completed when it was first asked, and when the latest new value came. */
   syncsWhenAsked: number | undefined;
   fresh: { readonly slot: number; readonly syncs: number } | undefined;
@@ -79,6 +87,8 @@ export interface Offer {
   readonly epoch: EpochRecord;
   readonly value: number;
   readonly message: FactMessage;
+  /** In a log with holes: the nodes that it has reached while they were free to accept it. */
+  readonly reached: NodeId[];
   /** The acceptances of this slot alone. */
   readonly acceptances: Map<NodeId, Acceptances>;
 }
@@ -99,6 +109,7 @@ interface WholeLog {
 export class Instance {
   readonly epochs = new Map<string, EpochRecord>();
   latest: EpochRecord | undefined;
+  readonly leaders = new EpochLeaders<{ readonly node: NodeId; readonly message: FactMessage }, EpochRecord>();
   /** Each node's highest promise. Accepting a whole log is one too. */
   readonly promises = new Map<NodeId, { readonly epoch: EpochRecord; readonly message: FactMessage }>();
   /** The whole log that each node must still have. */
@@ -140,7 +151,7 @@ export class Instance {
   }
 
   leaderOf(epoch: EpochRecord): NodeId | undefined {
-    return this.context.leaders.get(epoch)?.node;
+    return this.leaders.get(epoch)?.node;
   }
 
   /** The message by which a node has accepted a slot in an epoch. */

@@ -16,6 +16,9 @@ import {
   onProposalDelivered,
 } from './promises.js';
 
+/** So many instances are judged at a time. The oldest then give way. */
+const KEPT_INSTANCES = 10_000;
+
 /**
  * Checks the rules of `spec/quorum/` on the facts of a cluster's messages, which it gets in the order of time. A violation
  * rests only on sure facts. A quorum also counts the possible ones: a leader's own vote, and each unknown message.
@@ -23,6 +26,7 @@ import {
 export class QuorumJudge {
   private readonly context: JudgeContext;
   private readonly instances = new Map<QuorumFacts['instance'], Instance>();
+  private readonly forgotten = new Set<QuorumFacts['instance']>();
 
   constructor(settings: JudgeSettings) {
     this.context = new JudgeContext(settings);
@@ -44,7 +48,7 @@ export class QuorumJudge {
 
   sent(message: FactMessage): void {
     const { facts } = message;
-    if (!facts || facts.isGuess) return;
+    if (!facts || facts.isGuess || this.forgotten.has(facts.instance)) return;
     const instance = this.instanceOf(facts);
     const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
     if (epoch && facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
@@ -64,7 +68,7 @@ export class QuorumJudge {
     if (!facts || facts.isGuess) {
       unknownUs.from.set(from, timeUs);
       unknownUs.to.set(to, timeUs);
-    } else if (facts.epoch !== undefined) {
+    } else if (facts.epoch !== undefined && !this.forgotten.has(facts.instance)) {
       const instance = this.instanceOf(facts);
       const epoch = instance.epochOf(facts.epoch, timeUs);
       // A node that has heard of the epoch in another way may have stored it then.
@@ -77,6 +81,11 @@ export class QuorumJudge {
   }
 
   private instanceOf({ instance: name }: QuorumFacts): Instance {
+    if (this.instances.size >= KEPT_INSTANCES && !this.instances.has(name))
+      for (const old of [...this.instances.keys()].slice(0, KEPT_INSTANCES / 2)) {
+        this.instances.delete(old);
+        this.forgotten.add(old);
+      }
     return getOrAdd(
       this.instances,
       name,

@@ -5,8 +5,8 @@ import type { EpochRecord, Instance, Offer, SlotRecord } from './instance.js';
 export function onLed(instance: Instance, epoch: EpochRecord, message: FactMessage): void {
   const { context } = instance;
   const { from: node } = message;
-  const isNew = !context.leaders.has(epoch);
-  const rival = context.leaders.rivalOf(epoch, { node, message });
+  const isNew = !instance.leaders.has(epoch);
+  const rival = instance.leaders.rivalOf(epoch, { node, message });
   if (rival) context.report('OneLeader', `${rival.node} and ${node} both led ${epoch.name}`, [rival.message, message]);
   if (!isNew) return;
   context.checked('OneLeader');
@@ -48,7 +48,7 @@ export function onProposed(
         [own.message, message],
       );
     if (own || !record) continue;
-    const offer = { epoch, value, message, acceptances: new Map() };
+    const offer = { epoch, value, message, reached: [], acceptances: new Map() };
     if (record.offers.push(offer) === 1) instance.open.add(slot);
     epoch.uncommitted.add(slot);
     checkChosenKept(instance, slot, offer, record.chosen ?? chosenInSilence(instance, slot, record));

@@ -51,20 +51,20 @@ export function onProposalDelivered(
   if (upTo !== undefined && (!begun || begun.epoch.isBefore(epoch)))
     instance.inherited.set(node, { epoch, upTo, message });
   // A proposal without values still asks for the log before it.
-  for (
-    let slot = Math.max(first - Number(values.length === 0), acceptor.reached + 1);
-    slot < first + values.length;
-    slot++
-  ) {
+  for (let slot = first - Number(values.length === 0); slot < first + values.length; slot++) {
     const offers = instance.slots.get(slot)?.offers ?? [];
+    const own = instance.context.seen.wholeLogs ? undefined : offers.find((offer) => offer.epoch === epoch);
+    if (own ? own.reached.includes(node) : slot <= acceptor.reached) continue;
     const later = offers.map((offer) => epoch.isBefore(offer.epoch) && offer.acceptances.get(node)?.sent);
     const promise = hasLeft ? promised.message : later.find((each) => !!each && instance.context.binds(each));
     if (promise) {
-      if (!acceptor.barred.has(slot)) instance.context.checked('PromiseKept');
+      const wouldShow = instance.context.seen.acceptance && mustRefuse(instance, epoch, slot, promise);
+      if (wouldShow && !acceptor.barred.has(slot)) instance.context.checked('PromiseKept');
       acceptor.barred.set(slot, { proposal: message, promise });
       continue;
     }
-    acceptor.reached = slot;
+    own?.reached.push(node);
+    acceptor.reached = Math.max(acceptor.reached, slot);
     const syncs = instance.context.settings.syncsOf?.(node);
     if (syncs !== undefined && offers.length === 1 && offers[0]?.epoch === epoch) acceptor.fresh = { slot, syncs };
   }
@@ -109,26 +109,36 @@ export function noteAcceptance(
   phase: keyof Acceptances,
 ): void {
   const { slot } = message.facts?.accepted ?? {};
-  const { wholeLog } = epoch.of(message.from);
+  const { wholeLog, unplaced, reached } = epoch.of(message.from);
   const offer = slot === undefined ? undefined : instance.offerOf(epoch, slot);
-  if (offer) getOrAdd(offer.acceptances, message.from, () => ({}))[phase] ??= message;
-  else if (upToIn(message) > upToIn(wholeLog[phase])) wholeLog[phase] = message;
+  if (slot === undefined) {
+    if (upToIn(message) > upToIn(wholeLog[phase])) wholeLog[phase] = message;
+  } else if (!offer) unplaced.add(slot);
+  // Without the proposal, it may be a refusal that has the same type.
+  else if (phase === 'arrived' || slot <= reached)
+    getOrAdd(offer.acceptances, message.from, () => ({}))[phase] ??= message;
+}
+
+/** It does no harm to accept a chosen value again, and a promise need not cover the slots that its leader knows. */
+function mustRefuse(instance: Instance, epoch: EpochRecord, slot: number, promise: FactMessage): boolean {
+  const { context } = instance;
+  const { chosen } = instance.slots.get(slot) ?? {};
+  const isChosen = chosen && (chosen.value === undefined || chosen.value === instance.offerOf(epoch, slot)?.value);
+  const { fromSlot = slot } = instance.epochOf(promise.facts?.epoch ?? 0, promise.sentUs).request?.facts ?? {};
+  return (
+    context.binds(promise) && !context.hadUnknown('to', promise.from, epoch.beganUs) && !isChosen && slot >= fromSlot
+  );
 }
 
 function checkPromiseKept(instance: Instance, epoch: EpochRecord, message: FactMessage, slot: number): void {
-  const { context } = instance;
   const { barred } = epoch.of(message.from);
   const { proposal, promise } = barred.get(slot) ?? {};
   barred.delete(slot);
-  if (!context.binds(promise) || context.hadUnknown('to', message.from, epoch.beganUs)) return;
+  if (!promise || !mustRefuse(instance, epoch, slot, promise)) return;
   const later = instance.epochOf(promise.facts?.epoch ?? 0, promise.sentUs);
-  // It does no harm to accept a chosen value again, and a promise need not cover the slots that its leader knows.
-  const { chosen } = instance.slots.get(slot) ?? {};
-  if (chosen && (chosen.value === undefined || chosen.value === instance.offerOf(epoch, slot)?.value)) return;
-  if (slot < (later.request?.facts?.fromSlot ?? slot)) return;
   const had = promise.facts?.promised ? 'promised' : 'accepted a proposal of';
   const title = `${message.from} accepted ${instance.slotName(slot)} in ${epoch.name}, although it had ${had} ${later.name}`;
-  context.report('PromiseKept', title, [promise, proposal, message]);
+  instance.context.report('PromiseKept', title, [promise, proposal, message]);
 }
 
 /** Only a later process cannot have made its report before the promise. */

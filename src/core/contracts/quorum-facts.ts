@@ -31,7 +31,7 @@ export interface QuorumFacts<Value = unknown> {
   readonly promised?: boolean | undefined;
   /** What it reports as the highest epoch that it has promised. */
   readonly lastPromise?: Epoch | undefined;
-  /** What it reports of a log with holes: each slot that it has accepted, with the epoch of that. */
+  /** What it reports of a log with holes: each slot from `fromSlot` on that it has accepted, with the epoch of that. */
   readonly entries?: readonly { readonly slot: number; readonly epoch: Epoch }[] | undefined;
   /** What it reports of a log without holes: the epoch in which it was accepted as a whole, and its last slot. */
   readonly log?: { readonly epoch: Epoch; readonly upTo: number } | undefined;
@@ -64,8 +64,10 @@ export interface Proposal<Value> {
 // biome-ignore lint/suspicious/noExplicitAny: only the adapter knows its server's fields
 type Fields = any;
 
-/** For each type of message, a function that returns its facts, or undefined if it does not know them. */
-export type FactLines = Readonly<Record<string, (message: Fields, context: LineContext) => QuorumFacts | undefined>>;
+/** For each type of message, a function that returns its facts, a list of them for a batch, or undefined if it does not know them. */
+export type FactLines = Readonly<
+  Record<string, (message: Fields, context: LineContext) => QuorumFacts | readonly QuorumFacts[] | undefined>
+>;
 
 export interface LineContext {
   readonly from: NodeId;

@@ -23,7 +23,7 @@ import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js'
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import { requireVariation } from './plan-variation.js';
 import { type Cue, DISK_CUES, isAwaitedEvent, ROUND_OPTIONS, type RoundOptions } from './round-options.js';
-import { PEER_CUE_TYPES } from './typed-cues.js';
+import { peerCueTypes } from './typed-cues.js';
 import {
   abilitiesForSize,
   defaultAbilities,
@@ -322,8 +322,13 @@ function requireMessageType({ name }: Nemesis, { cue, type }: Timing, place: Upg
   const cannot = `nemesis ${name} cannot wait for type=${type}`;
   const peerMessages = system.peerMessages?.(systemOptions);
   if (peerMessages) {
-    if (peerMessages.facts || PEER_CUE_TYPES.includes(type)) return;
-    throw new AssayError('bad-option', `${cannot}: Raft has no such message`, didYouMean(type, PEER_CUE_TYPES));
+    const types = peerCueTypes(peerMessages);
+    if (types.includes(type)) return;
+    throw new AssayError(
+      'bad-option',
+      `${cannot}: ${peerMessages.facts ? 'its protocol' : 'Raft'} has no such message`,
+      didYouMean(type, types),
+    );
   }
   if (!areGuests(system, traits) || nodeTraitsOf(system).program) return;
   throw new AssayError(

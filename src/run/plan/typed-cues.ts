@@ -1,6 +1,8 @@
+import type { PeerMessages } from '../../core/contracts/peer-messages.js';
 import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import { messageType } from '../../core/history/message-type.js';
 import { RAFT_MESSAGE_TYPES } from '../../core/history/raft/schema.js';
+import { keysOf } from '../../systems/quorum-messages/fact-lines.js';
 
 /** The fields of a message that a type can name. */
 type Fields = Readonly<Record<string, unknown>> & Pick<FactMessage, 'facts'>;
@@ -19,8 +21,10 @@ const PROMISES: ReadonlyMap<string, (message: Fields) => boolean> = new Map([
   ],
 ]);
 
-/** The values of the option `type` for a server whose messages are read as Raft's. */
-export const PEER_CUE_TYPES: readonly string[] = [...PROMISES.keys(), ...RAFT_MESSAGE_TYPES];
+/** The values of the option `type` for a server with `peerMessages`. */
+export function peerCueTypes({ facts }: PeerMessages): string[] {
+  return [...PROMISES.keys(), ...(facts ? Object.keys(facts) : RAFT_MESSAGE_TYPES)];
+}
 
 /**
  * Whether the message is what a nemesis's option `type` names: a promise, a type such as `RequestVote`, or a
@@ -30,6 +34,7 @@ export function isOfType(message: unknown, wanted: string): boolean {
   const type = messageType(message);
   if (type === wanted) return true;
   const fields = Object(message) as Fields;
+  if (fields.facts && keysOf(type).includes(wanted)) return true;
   if (wanted.startsWith(`${type}.`)) return fields[wanted.slice(type.length + 1)] === true;
   return PROMISES.get(wanted)?.(fields) ?? false;
 }

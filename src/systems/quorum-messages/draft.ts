@@ -35,7 +35,7 @@ const KINDS = Object.entries({
 
 const FIELDS = {
   epoch: /^(ballot|bal|view|epoch|proposal|n$|round$)/,
-  slot: /^(slot|instance|inst|op)(id|num|number)?$|^(log)?(index|idx)$/,
+  slot: /^(slot|instance|inst|seq|op)(id|num|number)?$|^(log)?(index|idx)$/,
   upTo: /^(accepted|match|last)(idx|index)$|^op(num|number)$/,
   logEpoch: /^(lastnormalview|naccepted|acceptedballot|acceptedround)$/,
   fromSlot: /^(from|first|start)(slot|index|idx|instance)/,
@@ -56,7 +56,7 @@ export function draftFacts(samples: ReadonlyMap<string, Sample>): Draft | undefi
     return {
       key: /^[a-z_]\w*$/i.test(key) ? key : sourceOf(key),
       type,
-      facts: factsIn(type, sample, [...samples.keys()]),
+      facts: factsIn(type, sample, samples),
     };
   });
   if (!['proposed:', 'accepted:'].every((fact) => drafts.some(({ facts }) => facts?.includes(fact)))) return undefined;
@@ -74,12 +74,12 @@ function keyOf(type: string): string {
   return /[^/]+(\/answer)?$/.exec(type)?.[0] ?? type;
 }
 
-function factsIn(type: string, { body, request = {} }: Sample, allTypes: readonly string[]): string | undefined {
+function factsIn(type: string, { body, request = {} }: Sample, all: ReadonlyMap<string, Sample>): string | undefined {
   const name = normalizeName(type).replace(/\W/g, '');
   // Viewstamped Replication calls its second phase Prepare.
   const isOfViews =
     find({ m: body }, FIELDS.epoch, isEpoch)?.source.toLowerCase().includes('view') ||
-    allTypes.some((each) => /viewchange/i.test(each));
+    [...all.keys()].some((each) => /viewchange/i.test(each));
   const [kind] = KINDS.find(([, names]) => names.test(isOfViews ? name.replace('prepare', 'accept') : name)) ?? [];
   const field = (part: keyof typeof FIELDS, fits: (value: unknown) => boolean = isWhole) =>
     find({ m: body, ...(kind === 'promised' || kind === 'accepted' ? { request } : {}) }, FIELDS[part], fits);
@@ -105,7 +105,15 @@ function factsIn(type: string, { body, request = {} }: Sample, allTypes: readonl
     led: ['led: true', announced],
   }[kind ?? ''];
   if (!said?.[0] || (!epoch && kind !== 'committed')) return undefined;
-  return [epoch && `epoch: ${epoch}`, ...said, 'isGuess: true'].filter(Boolean).join(', ');
+  // If a request for promises names a slot, each slot has ballots of its own.
+  const isPerSlot =
+    !isOfViews &&
+    [...all].some(
+      ([other, sample]) => /prepare(args|request)?$/i.test(other) && find({ m: sample.body }, FIELDS.slot, isWhole),
+    );
+  return [isPerSlot && slot && `instance: ${slot}`, epoch && `epoch: ${epoch}`, ...said, 'isGuess: true']
+    .filter(Boolean)
+    .join(', ');
 }
 
 /** A ballot that is an object becomes the list of its fields. */

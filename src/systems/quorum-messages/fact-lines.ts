@@ -23,7 +23,7 @@ const NEED_EPOCH = ['asked', 'promised', 'refused', 'led', 'entries', 'proposed'
 const factsSchema = z
   .strictObject({
     epoch: epoch.optional(),
-    instance: part.optional(),
+    instance: part.exactOptional(),
     asked: flag,
     fromSlot: whole.optional(),
     promised: flag,
@@ -71,10 +71,10 @@ export function factsOf(
   type: string,
   body: NamedMessage['body'],
   context: LineContext,
-): QuorumFacts<number> | undefined {
+): QuorumFacts<number>[] | undefined {
   const key = keysOf(type).find((each) => Object.hasOwn(lines, each));
   // A call that has failed says nothing.
-  if (key === undefined) return type === 'error' ? {} : undefined;
+  if (key === undefined) return type === 'error' ? [] : undefined;
   const refusal = (why: string): Error =>
     new UnreadableTraffic(
       `the line \`${key}\` of \`facts\` ${why}. The message has the fields ${Object.keys(body).join(', ')}`,
@@ -87,15 +87,17 @@ export function factsOf(
     throw refusal(`threw "${messageOf(error)}"`);
   }
   if (given === undefined) return undefined;
-  const { data, error } = factsSchema.safeParse(given);
-  if (data) return data as QuorumFacts<number>;
-  const [{ path = [], message = '' } = {}] = error.issues;
-  const wrong = path.reduce((outer: unknown, name) => Object(outer)[name], given);
-  throw refusal(
-    path.length > 0
-      ? `returned ${inspected(wrong)} as \`${path.join('.')}\` (${message})`
-      : `returned no facts (${message})`,
-  );
+  return [given].flat().map((each: unknown) => {
+    const { data, error } = factsSchema.safeParse(each);
+    if (data) return data as QuorumFacts<number>;
+    const [{ path = [], message = '' } = {}] = error.issues;
+    const wrong = path.reduce((outer: unknown, name) => Object(outer)[name], each);
+    throw refusal(
+      path.length > 0
+        ? `returned ${inspected(wrong)} as \`${path.join('.')}\` (${message})`
+        : `returned no facts (${message})`,
+    );
+  });
 }
 
 /** The order of an object's fields does not count. */

@@ -5,6 +5,7 @@ import type { VotersAt } from '../../core/contracts/member-changes.js';
 import type { NamedMessage, PeerMessages } from '../../core/contracts/peer-messages.js';
 import { compareEpochs, type FactMessage, type QuorumFacts } from '../../core/contracts/quorum-facts.js';
 import { QUORUM_MESSAGES, QUORUM_WORDS } from '../../core/contracts/quorum-properties.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
@@ -38,27 +39,37 @@ export interface FactSettings extends ConnectionSettings {
   readonly onMessage?: (message: FactMessage) => void;
 }
 
+/** The parts of a batch count as messages of their own. */
 type Numbered = FactMessage & { readonly id: number };
 
 /** Reads the messages of any quorum protocol by its adapter's `facts`, and hands them to the judge. */
-export class FactReader extends ConnectionFollower<Numbered> {
+export class FactReader extends ConnectionFollower<readonly Numbered[]> {
   private readonly judge: QuorumJudge;
   /** The first violation of each rule, and one answer of each kind that was not durable. */
   private readonly findings = new Map<string, QuorumFinding>();
-  private readonly counts = { judged: 0, savedCharacters: 0 };
+  private readonly counts = { numbered: 0, judged: 0, savedCharacters: 0 };
   private readonly unknownTypes = new Set<string>();
   private readonly voters: Voters;
   private fewestVoters: number;
+  /** Whether the messages with an epoch name an instance, and the first that showed it. */
+  private naming: { readonly hasInstance: boolean; readonly type: string } | undefined;
   /** Why the first connection that was skipped could not be read. */
   private firstForeign: string | undefined;
 
-  /** @throws AssayError if the declared quorums do not fit the cluster */
+  /** @throws AssayError if the declared quorums do not fit the cluster, or a field is meant for Raft */
   constructor(
     private readonly declared: PeerMessages,
     private readonly settings: FactSettings,
   ) {
     super(settings);
     const { nodes, syncsOf } = settings;
+    const ofRaft = (['mapping', 'groups', 'witnesses', 'cannotShow'] as const).find((name) => declared[name]);
+    if (ofRaft)
+      throw new AssayError(
+        'bad-option',
+        `\`peerMessages\` has both \`facts\` and \`${ofRaft}\``,
+        `Delete \`${ofRaft}\`, which is only for Raft. See \`assay docs quorum-protocols\`.`,
+      );
     const sizes = quorumTable(declared.quorums, nodes.length, declared.voters);
     this.voters = new Voters(nodes, declared.voters);
     this.fewestVoters = this.voters.fewest(undefined);
@@ -99,42 +110,61 @@ export class FactReader extends ConnectionFollower<Numbered> {
 
   protected sent(
     timeUs: Micros,
-    { decoded, number, request }: Exchange,
+    { decoded, request }: Exchange,
     { writer, isFormer }: WrittenBytes,
-    open: OpenConnection<Numbered>,
-  ): Numbered {
-    const { body } = Object(decoded) as NamedMessage;
+    open: OpenConnection<readonly Numbered[]>,
+  ): Numbered[] {
+    const { body, group } = Object(decoded) as NamedMessage;
     if (!isRecord(body)) throw new UnreadableTraffic('the decoder returned no `body`');
     const own = open[writer];
     const asked = (request?.decoded as NamedMessage | undefined)?.body;
     const type = typeOf(body, asked);
-    const said = factsOf(this.declared.facts ?? {}, type, body, { ...own.link, request: asked });
-    const facts = said?.proposed && said.proposed.slot === undefined ? continuing(own.last, said) : said;
-    // What a former process has written may be older than what the present one has forgotten.
-    const isStale = isFormer && (facts?.promised || facts?.accepted || facts?.log);
-    const message = {
-      id: number,
-      ...own.link,
-      sentUs: timeUs,
-      type,
-      facts: isStale ? { ...facts, isGuess: true } : facts,
-    };
-    if (facts && !facts.isGuess) this.counts.judged++;
+    const parts = factsOf(this.declared.facts ?? {}, type, body, { ...own.link, request: asked }) ?? [undefined];
+    if (parts.every((part) => part && !part.isGuess)) this.counts.judged++;
     else this.noteUnknown(type, { body, request: asked });
-    // An unknown message may be a proposal too.
-    if (!facts || facts.isGuess || facts.proposed) own.last = message;
     open.isOfProtocol = true;
+    return parts.map((part) => {
+      const said = part && group !== undefined ? { instance: group, ...part } : part;
+      const facts = said?.proposed && said.proposed.slot === undefined ? continuing(own.last?.[0], said) : said;
+      // What a former process has written may be older than what the present one has forgotten.
+      const isStale = isFormer && (facts?.promised || facts?.accepted || facts?.log);
+      const message = {
+        id: ++this.counts.numbered,
+        ...own.link,
+        sentUs: timeUs,
+        type,
+        facts: isStale ? { ...facts, isGuess: true } : facts,
+      };
+      // An unknown message may be a proposal too.
+      if (!facts || facts.isGuess || facts.proposed) own.last = [message];
+      this.hand(message);
+      return message;
+    });
+  }
+
+  private hand(message: Numbered): void {
+    const { facts, type, sentUs, from } = message;
+    if (facts?.epoch !== undefined && !facts.isGuess) {
+      const hasInstance = facts.instance !== undefined;
+      this.naming ??= { hasInstance, type };
+      if (this.naming.hasInstance !== hasInstance)
+        throw new UnreadableTraffic(
+          `only one of the \`facts\` for ${this.naming.type} and ${type} has an \`instance\``,
+          { isWhole: true },
+        );
+    }
     if (facts?.voters) this.voters.noteSize(facts.voters);
-    this.fewestVoters = Math.min(this.fewestVoters, this.voters.fewest(this.settings.votersAt?.(timeUs, message.from)));
+    this.fewestVoters = Math.min(this.fewestVoters, this.voters.fewest(this.settings.votersAt?.(sentUs, from)));
     this.save(message);
     this.judge.sent(message);
     this.settings.onMessage?.(message);
-    return message;
   }
 
-  protected delivered(timeUs: Micros, message: Numbered): void {
-    this.save({ delivered: message.id, timeUs });
-    this.judge.delivered(timeUs, message);
+  protected delivered(timeUs: Micros, messages: readonly Numbered[]): void {
+    for (const message of messages) {
+      this.save({ delivered: message.id, timeUs });
+      this.judge.delivered(timeUs, message);
+    }
   }
 
   protected isForeign(_: string, why: string): boolean {

@@ -154,7 +154,16 @@ export function checkedMapping(json: unknown, file: string): NameMapping {
 }
 
 /** The mapping of an adapter's `peerMessages`, with the fields that stand beside it. */
-export function mappingOf({ mapping, groups, voters, witnesses, quorums }: PeerMessages, system: string): NameMapping {
+export function mappingOf(
+  { mapping, groups, voters, witnesses, quorums, protocol }: PeerMessages,
+  system: string,
+): NameMapping {
+  if (protocol)
+    throw new AssayError(
+      'bad-option',
+      `\`peerMessages\` of system ${system} has \`protocol\`, but no \`facts\``,
+      'See `assay docs quorum-protocols`.',
+    );
   const declared = Object.entries({ groups, voters, witnesses, quorums }).filter(([, value]) => value !== undefined);
   return checkedMapping({ ...mapping, ...Object.fromEntries(declared) }, `in \`peerMessages\` of system ${system}`);
 }

@@ -48,6 +48,16 @@ describe('PromiseKept', () => {
     expect(lacksOf(late(cluster), 'PromiseKept')).toBeUndefined();
   });
 
+  it('is broken in a hole, although a later slot had arrived in time', () => {
+    const cluster = committed().send('n1', 'n2', propose(1, 3, 'c'));
+    expect(late(elect(cluster, 2, 'n3', 'n2')).send('n2', 'n1', accept(1, 2)).broken).toEqual(['PromiseKept']);
+  });
+
+  it('gets no tick for a proposal that the node might have accepted without blame', () => {
+    const again = elect(committed(), 2, 'n3', 'n2').send('n1', 'n3', propose(1, 1, 'a'));
+    expect(lacksOf(elect(again, 3, 'n2', 'n1').send('n1', 'n2', propose(1, 1, 'a')), 'PromiseKept')).toBeDefined();
+  });
+
   it('allows a node with threads to write its promise before an earlier acceptance', () => {
     expect(elect(late(committed()), 2, 'n3', 'n2').send('n2', 'n1', accept(1, 2)).broken).toEqual([]);
   });
@@ -89,6 +99,13 @@ describe('PromiseComplete', () => {
     [{ epoch: 0, upTo: 9 }, ['PromiseComplete']],
   ])('needs the whole log: %j', (log, broken) => {
     expect(elect(accepted(acceptLog), 2, 'n3', 'n2', { log }).broken).toEqual(broken);
+  });
+
+  it('does not take a refusal with the type of an acceptance for one', () => {
+    const cluster = committed()
+      .send('n1', 'n3', propose(1, 2, 'b'))
+      .send('n2', 'n3', accept(1, 2));
+    expect(elect(cluster, 2, 'n3', 'n2', { entries: [] }).broken).toEqual([]);
   });
 
   it('allows for a log that a later leader had begun to replace', () => {
@@ -183,6 +200,46 @@ describe('the rules of a commit', () => {
     }
   });
 
+  it('count an acceptance of a proposal that was only guessed', () => {
+    const cluster = committed()
+      .send('n1', 'n2', { ...propose(1, 2, 'b'), isGuess: true })
+      .send('n2', 'n1', accept(1, 2));
+    expect(cluster.send('n1', 'n3', propose(1, 2, 'b')).send('n1', 'n3', commit).broken).toEqual([]);
+  });
+
+  it('infer no value if the leader has sent an unknown message', () => {
+    const cluster = elect(proposed(), 2, 'n3', 'n2').send('n3', 'n2', { type: 'batch' });
+    cluster.send('n3', 'n2', { epoch: 2, committed: { upTo: 2 } });
+    expect(cluster.send('n3', 'n1', { committed: { slot: 2, value: 'y' } }).broken).toEqual([]);
+  });
+
+  it('compare the commits of a slot whose proposal was not seen', () => {
+    const told = (value: string) => ({ committed: { slot: 9, value } });
+    expect(
+      committed()
+        .send('n1', 'n2', { committed: { slot: 1, value: 'a' } })
+        .send('n1', 'n2', propose(1, 2, 'b'))
+        .send('n2', 'n1', accept(1, 2))
+        .send('n1', 'n2', { committed: { slot: 2, value: 'b' } })
+        .send('n1', 'n2', told('x'))
+        .send('n1', 'n3', told('y')).broken,
+    ).toEqual(['Agreement']);
+  });
+
+  it.each([
+    [[2, 3], []],
+    [[2], ['CommitQuorum']],
+  ])('read a batch of acceptances as a list: %j', (slots, broken) => {
+    const cluster = committed()
+      .send('n1', 'n2', propose(1, 2, 'b', 'c'))
+      .send(
+        'n2',
+        'n1',
+        slots.map((slot) => accept(1, slot)),
+      );
+    expect(cluster.send('n1', 'n3', { epoch: 1, committed: { upTo: 3 } }).broken).toEqual(broken);
+  });
+
   it('take half of the nodes for a quorum, without a tick, until the adapter declares majorities', () => {
     const half = (cluster: Transcript) => committed(elect(cluster, 1, 'n1', 'n3'));
     expect(lacksOf(half(new Transcript(4)), 'CommitQuorum')).toContain("`quorums: 'majority'`");
@@ -240,6 +297,7 @@ describe("an adapter's lines", () => {
     [() => ({ epoch: 1, accepted: { slot: undefined } }), 'must have either `slot` or `upTo`'],
     [() => ({ epoch: 1, proposed: { slot: undefined, values: [] } }), 'as `proposed.slot`'],
     [() => ({ epoch: 1, proposed: { slot: 1, values: [undefined] } }), 'as `proposed.values.0`'],
+    [() => ({ epoch: 1, instance: undefined }), 'as `instance`'],
     [() => ({ epoch: 1, promise: true }), 'Unrecognized key: "promise"'],
     [({ ballot }: { ballot: { round: number } }) => ({ epoch: ballot.round }), 'threw "Cannot read'],
   ])('make the verdict unknown if they return no facts: %s', (line, why) => {
@@ -249,6 +307,17 @@ describe("an adapter's lines", () => {
     });
     expect(result).toMatchObject({ verdict: 'unknown', lacks: expect.stringContaining(why) });
     expect(result.lacks).toMatch(/the line `accept` of `facts` .* The message has the fields n, type$/);
+  });
+
+  it('make the verdict unknown if only some name an instance', () => {
+    const { result } = new Transcript()
+      .send('n1', 'n2', { epoch: 1, instance: 1, asked: true })
+      .send('n2', 'n1', { epoch: 1, promised: true });
+    expect(result).toMatchObject({ verdict: 'unknown', lacks: expect.stringContaining('has an `instance`') });
+  });
+
+  it("are refused beside Raft's mapping", () => {
+    expect(() => new Transcript(3, { groups: 'shard' })).toThrow('has both `facts` and `groups`');
   });
 
   it('make the verdict unknown if none fits any message', () => {
