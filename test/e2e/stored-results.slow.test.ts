@@ -49,7 +49,7 @@ describe('what 0b95538 stored', () => {
     const list = await (await fetch(url)).text();
     sendSignal(serving, 'SIGINT');
     expect(list).not.toContain('Broken');
-    expect(list).toContain(`<a href="${STORY}/report.html">VoteOnce`);
+    expect(list).toContain(`<a href="${STORY}/report.html#violation-VoteOnce">VoteOnce`);
     expect([...list.matchAll(/data-delete="([^"]+)"/g)].map(([, id]) => id)).toEqual([PROOF, HUNT]);
 
     const { stdout } = await quickAssay(folder, ['clean', '--results', 'hunt-failed', '--keep', '1', '--json']);

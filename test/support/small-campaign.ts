@@ -66,7 +66,7 @@ export async function requestsOf(options: CertifyOptions, catalogue: Catalogue):
 export function outcomeOf({ runs, varied, verdict, evidence, reach, finished }: CampaignRecord) {
   return {
     verdict,
-    varied,
+    varied: varied?.map(({ runId: _, ...run }) => run),
     evidence,
     finished,
     runs: runs.map(({ runId: _, wallMs: __, ...run }) => run),

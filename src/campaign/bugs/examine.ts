@@ -96,8 +96,8 @@ async function withNeededFaults(
     run = (await tries.without(need, run)) ?? run;
   }
   if (run === tries.run) return undefined;
-  const { catalogue, store, signal } = settings;
-  const storing = { catalogue, store, signal, onStored: ({ id }: RunRecord) => settings.onStored(id) };
+  const { catalogue, store, signal, origin } = settings;
+  const storing = { catalogue, store, signal, origin, onStored: ({ id }: RunRecord) => settings.onStored(id) };
   // A run notes what its faults meet only if its schedule has no such notes.
   const faults = run.schedule.faults.map(({ met: _, after: __, ...each }) => each);
   const noted = await attemptToReproduce({ ...run, schedule: { ...run.schedule, faults } }, failure, storing);

@@ -1,5 +1,6 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { suiteOf } from '../../results/properties/cases.js';
+import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { judgedRuns, sumByBackend, sumCounts } from '../../results/report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
@@ -109,7 +110,7 @@ export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
     ...(campaign.build?.isPartial
       ? ['An earlier version of Assay made some runs. The build and the options are those of the other runs.']
       : []),
-    ...describeCampaignCaveats(caveatsOf(campaign)),
+    ...describeCampaignCaveats(caveatsOf(campaign), propertiesOfCampaign(campaign)),
     ...(limits ? [limits] : []),
   ];
 }

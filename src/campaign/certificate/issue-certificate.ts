@@ -2,10 +2,11 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
-import { isCertification } from '../../results/report/campaign/kind.js';
-import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../../results/store/campaign-record.js';
+import { hasCertificate } from '../../results/report/campaign/kind.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
+import { reportedRunsOf } from '../../results/verdict/reported-runs.js';
 import { describeReleaseAdvice } from '../../results/words/describe-result.js';
 import { nameWithOptions } from '../../results/words/describe-run.js';
 import { changedOptionsOf } from '../../results/words/describe-system.js';
@@ -24,11 +25,6 @@ import { certificateText, seal } from './seal.js';
 /** The facts of a run that say nothing about what was tested on what. */
 const NO_VERSIONS = ['notTested', 'notUsed', 'refused', 'replayDoubt', 'systemCalls'];
 
-/** Whether the campaign gets a certificate when it ends. */
-export function isCertifiable(campaign: CampaignRecord): boolean {
-  return isCertification(campaign) && campaign.shard === undefined;
-}
-
 /**
  * Writes the certificate of a finished certification into its folder, as JSON, HTML and text. For any other campaign,
  * it writes none and deletes an existing one.
@@ -42,7 +38,7 @@ export async function issueCertificate(
   results: string,
   privateKey?: KeyObject,
 ): Promise<Certificate | undefined> {
-  if (!campaign.finished || !isCertifiable(campaign) || campaign.runs.length === 0) {
+  if (!hasCertificate(campaign)) {
     for (const file of Object.values(CERTIFICATE_FILES)) folder.remove(file);
     return undefined;
   }
@@ -59,11 +55,12 @@ export async function issueCertificate(
     runs.push({ id: runId, title, seed, verdict, reproduced, events: record?.streamHash, ...hashes });
   }
   const { system, verdict, ...facts } = certificateFactsOf(campaign);
-  const replaced: CertifiedFolder[] = [];
-  const examples: CertifiedFolder[] = [];
-  for (const id of storedRunsOf(campaign).filter((each) => !runs.some((run) => run.id === each))) {
+  const replaced: NonNullable<Certificate['replaced']> = [];
+  const examples: typeof replaced = [];
+  for (const { runId: id, ...told } of reportedRunsOf(campaign)) {
+    if (runs.some((run) => run.id === id)) continue;
     const list = campaign.replaced?.some(({ runId }) => runId === id) ? replaced : examples;
-    list.push({ id, ...(await hashRun(join(results, id))) });
+    list.push({ id, ...told, ...(await hashRun(join(results, id))) });
   }
   const caveats = caveatsOfCampaign(campaign);
   const properties = propertiesOfCampaign(campaign);

@@ -10,6 +10,7 @@ import { linkIntoFold } from '../../results/report/page/section.js';
 import { VERDICT_WORDS, verdictSign } from '../../results/report/page/verdict-badge.js';
 import { readableTime } from '../../results/report/page/verdict-banner.js';
 import { propertyLines } from '../../results/report/properties-text.js';
+import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import type { PropertyRow } from '../../results/store/properties.js';
 import { caveatRows, describeExpected, describeToReview } from '../../results/words/describe-caveats.js';
 import { describeFaultsTested } from '../../results/words/describe-faults-tested.js';
@@ -57,7 +58,7 @@ export function certificateBanner(certificate: Certificate): Markup {
       html`<dt>${link ? html`<a href="${link}">${name}</a>` : name}</dt><dd>${text}</dd>`,
   );
   return html`<header class="verdict ${verdict} brief"><div class="column">
-<p class="eyebrow"><span><b>Assay</b> certificate</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
+<p class="eyebrow"><span><b>Assay</b> certificate</span><a href="${CAMPAIGN_FILES.html}">Campaign</a><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(verdict)}<span>${VERDICT_WORDS[verdict]}</span> <small>${subject}</small></h1>
 ${advice && html`<p class="headline">${advice}</p>`}
 <dl class="facts">${failure}${answers}</dl>

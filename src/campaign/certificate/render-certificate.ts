@@ -16,6 +16,7 @@ import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../../results/store/caveats.js';
 import type { PropertyRow } from '../../results/store/properties.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
+import { describeReported } from '../../results/verdict/reported-runs.js';
 import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
 import { caseLines, SUITE_HEADING } from '../../results/words/describe-suite.js';
@@ -31,13 +32,13 @@ import type { Certificate } from './schema.js';
 import { signerOf } from './seal.js';
 
 const BUILD = 'Build and adapter';
-const UNLISTED_RUNS = 'randomized runs that found nothing, and repeated runs';
+const UNLISTED_RUNS = 'randomized runs that found nothing and were not stored';
 const HOW_TO_VERIFY =
   'To check this page and the results, run your own installation of Assay: assay verify certificate.json';
 
 /** Renders the certificate as plain text, for an email or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
-  const { caveats = [], faults, failures = [], runs } = certificate;
+  const { caveats = [], faults, failures = [] } = certificate;
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
   const lines = [
@@ -61,7 +62,7 @@ export function renderCertificateText(certificate: Certificate): string {
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
     ...(certificate.excused?.counts.length
-      ? ['', 'What the verdict leaves out', ...caveatLines(certificate.excused)]
+      ? ['', 'What the verdict leaves out', ...caveatLines(certificate.excused, certificate.properties ?? [])]
       : []),
     ...textSection('The properties in detail', certificate.properties?.flatMap(definitionLines) ?? []),
     ...textSection(SUITE_HEADING, caseLines(certificate.conformance, { hasRules: true })),
@@ -73,7 +74,10 @@ export function renderCertificateText(certificate: Certificate): string {
     ),
     '',
     isEveryRunListed(certificate) ? 'Runs' : `Runs (not listed: ${UNLISTED_RUNS})`,
-    ...runs.map(({ verdict, title, seed }) => `  ${verdict.padEnd(7)}  ${rewordForUsers(title)}, seed ${seed}`),
+    ...storedRuns(certificate).map(
+      ({ verdict, title, seed }) =>
+        `  ${verdict.padEnd(7)}  ${rewordForUsers(title)}${seed === undefined ? '' : `, seed ${seed}`}`,
+    ),
     '',
     HOW_TO_VERIFY,
     '',
@@ -85,13 +89,13 @@ function definitionLines(row: PropertyRow): string[] {
   return [`${row.name}: ${row.statement}${row.link ? ` (${row.link})` : ''}`, `  ${outcomesOf(row)}`];
 }
 
-function caveatLines(caveats: Caveats): string[] {
+function caveatLines(caveats: Caveats, properties: readonly PropertyRow[]): string[] {
   const rows = Object.values(caveatRows(caveats)).flat();
   const labelOf = ({ reason, expected }: CaveatCount): string => (expected ? `${reason} (expected)` : reason);
   const width = Math.max(...rows.map((row) => labelOf(row).length));
   return rows.map((row) => {
     const { summary, title, runId = rewordForUsers(title) } = row.example;
-    return `  ${labelOf(row).padEnd(width)}  ${describeRunShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
+    return `  ${labelOf(row).padEnd(width)}  ${describeRunShare(row, caveats, properties)}: ${row.message ?? summary} (${runId})`;
   });
 }
 
@@ -103,8 +107,11 @@ export function renderCertificateHtml(certificate: Certificate): string {
     propertiesSection(properties),
     leftOutSection(certificate),
     limitsSection(certificate),
-    excused && caveatsSection(excused),
-    casesSection(conformance),
+    excused && caveatsSection(excused, properties),
+    casesSection(
+      conformance,
+      storedRuns(certificate).map(({ id }) => id),
+    ),
     faultsSection(certificate),
     optionsSection(certificate),
     episodeSourcesSection(sources),
@@ -184,12 +191,12 @@ function buildSection(certificate: Certificate): Section {
 }
 
 function runsSection(certificate: Certificate): Section {
-  const rows = certificate.runs.map(
+  const rows = storedRuns(certificate).map(
     ({ id, verdict, title, seed }) =>
       html`<tr><td class="nowrap">${verdictBadge(verdict)}</td><th scope="row"><a href="${reportUrlOf(id)}">${rewordForUsers(title)}</a></th><td class="number" data-label="seed">${seed}</td></tr>`,
   );
   return foldedSection(
-    { id: 'runs', title: 'Runs', gist: `${grouped(rows.length)} of ${grouped(certificate.totals.runs)} have a report` },
+    { id: 'runs', title: 'Runs', gist: describeReported(rows.length) },
     html`${isEveryRunListed(certificate) ? undefined : html`<p class="lede">The list leaves out ${UNLISTED_RUNS}.</p>`}
 <table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${rows}</tbody></table>`,
   );
@@ -229,8 +236,17 @@ function rowsOf(certificate: Certificate): Row[] {
   return rows.filter((row): row is Row => row[1] !== undefined);
 }
 
-function isEveryRunListed({ runs, totals }: Certificate): boolean {
-  return runs.length >= totals.runs;
+function storedRuns({ runs, replaced = [], examples = [] }: Certificate) {
+  return [...runs, ...replaced, ...examples].map(({ id, title = id, verdict = 'unknown', seed }) => ({
+    id,
+    title,
+    verdict,
+    seed,
+  }));
+}
+
+function isEveryRunListed(certificate: Certificate): boolean {
+  return storedRuns(certificate).length >= certificate.totals.runs;
 }
 
 function describeFault({ kind, injected, confirmed, acknowledged }: Certificate['faults'][number]): string {

@@ -26,6 +26,12 @@ const runFolderSchema = z.object({
     .describe('SHA-256 of the report. `assay report` may generate a new report of the same run.'),
 });
 
+const otherRunSchema = runFolderSchema.extend({
+  title: z.string().optional().describe('Absent in certificates of older versions, as `verdict` and `seed` are.'),
+  verdict: verdictSchema.optional(),
+  seed: countSchema.optional(),
+});
+
 /** `results/certificate.schema.json` is generated from this schema with `npm run docs`. */
 export const certificateSchema = z
   .object({
@@ -72,7 +78,7 @@ export const certificateSchema = z
       ),
     totals: z.object({
       runs: countSchema.describe(
-        'Total number of runs. It includes `runs`, `replaced`, and short randomized runs that left no folder. If `tally` is absent, it includes only `runs`.',
+        'Total number of runs. It includes `runs`, `replaced`, `examples`, and short randomized runs that left no folder. If `tally` is absent, it includes only `runs`.',
       ),
       valid: countSchema.describe('Number of valid runs.'),
       invalid: countSchema.describe('Number of runs with a violation.'),
@@ -184,12 +190,14 @@ export const certificateSchema = z
             .describe('SHA-256 of all events of a simulated run. A replay produces the same hash.'),
         }),
       )
-      .describe('The runs that have folders, except those in `replaced`.'),
-    replaced: z.array(runFolderSchema).optional().describe('Inconclusive runs that were repeated.'),
+      .describe('The runs that have folders, except those in `replaced` and `examples`.'),
+    replaced: z.array(otherRunSchema).optional().describe('Inconclusive runs that were repeated.'),
     examples: z
-      .array(runFolderSchema)
+      .array(otherRunSchema)
       .optional()
-      .describe('Runs that were stored only as examples of the findings in `excused`.'),
+      .describe(
+        'Runs that were stored only as examples: of the findings in `excused`, or of the cases in `conformance`.',
+      ),
     files: filesSchema.describe("SHA-256 of the campaign's own files."),
     pages: filesSchema
       .optional()

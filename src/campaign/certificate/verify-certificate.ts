@@ -2,6 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Verdict } from '../../core/contracts/checker.js';
+import { count } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { VerificationFindings } from './findings.js';
 import { fingerprint } from './keys.js';
@@ -64,6 +65,12 @@ export async function verifyCertificate(file: string, options: VerifyOptions): P
     depth === 'files'
       ? []
       : await checkVerdicts(whole, dirname(folder), { ...options, repeats: depth === 'replay' }, remarks);
+  const others = [certificate.replaced ?? [], certificate.examples ?? []].flat().length;
+  if (others > 0 && (depth === 'histories' || depth === 'replay')) {
+    remarks.leftOut.push(
+      `${count(others, 'history was', 'histories were')} not checked again, because such a run is only an example, or was repeated.`,
+    );
+  }
   const intact = remarks.changes.length > 0 ? 'invalid' : remarks.unchecked.length > 0 ? 'unknown' : 'valid';
   // It proves nothing that results match a forged certificate.
   return { intact, isIssuerVerified, certificate, ...remarks, proved: isGenuine ? remarks.proved : [], withoutPlugins };

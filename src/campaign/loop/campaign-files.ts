@@ -114,7 +114,7 @@ export async function finishCampaign(
   await explainFailures(draft, store, signal);
   const record = writeCampaign(folder, draft, rules, store);
   const [ofFirstBug] = record.bugs ? Object.values(runsOfUnaccepted(record.bugs)).flat() : [];
-  const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: undefined });
+  const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: undefined, varied: undefined });
   for (const id of storedRunsOf(record)) if (!own.includes(id)) store.markAsExample(id);
   const offered = record.proof || record.bugs ? [] : suggestedKnownEntries(record);
   if (offered.length > 0) folder.write(KNOWN_FAILURES_FILE, knownFailuresText(offered));

@@ -4,7 +4,7 @@ import { runsServers } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { propertyCountsOf, sumOfProperties } from '../../results/properties/count.js';
 import { joinTallies } from '../../results/store/assertion-tally.js';
-import { type CampaignRecord, type Shard, storedRunsOf } from '../../results/store/campaign-record.js';
+import { type CampaignRecord, linkedIdOf, type Shard, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import { sumOfFileOperations } from '../../results/store/file-operations.js';
 import { joinCoverage } from '../../results/store/function-coverage.js';
@@ -370,6 +370,7 @@ class Loop {
       {
         catalogue,
         store,
+        origin: { campaign: linkedIdOf(this.record) },
         leftMs: this.budget.leftMs,
         overdue: this.late.signal,
         signal: hasGrace ? this.graceOver.signal : signal,
@@ -409,9 +410,10 @@ class Loop {
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
           record.properties = sumOfProperties([propertyCountsOf(record), run.properties ?? []]);
           countKnownFailures(record, run);
-          this.countCaveats(run);
+          if (run.caveats) record.caveats = sumOfCaveats([caveatsOf(record), run.caveats]);
           this.wrongInput.count(run);
           ledger.count(run, replaced?.includes(run));
+          this.deleteSpareExample(run);
           if (run.signs && !record.proof) record.signs = addSigns(record.signs, run.signs);
           const { code, message = '', wayOut } = run.record?.error ?? {};
           if (code === 'no-space') this.errors.push(new AssayError(code, message, wayOut));
@@ -437,10 +439,9 @@ class Loop {
     }
   }
 
-  private countCaveats({ caveats, exampleId }: RunSummary): void {
+  /** Runs in progress at the same time may each have been stored for the same finding. */
+  private deleteSpareExample({ exampleId }: RunSummary): void {
     const { record, environment } = this;
-    if (caveats) record.caveats = sumOfCaveats([caveatsOf(record), caveats]);
-    // Runs in progress at the same time may each have been stored for the same finding.
     if (exampleId && !storedRunsOf(record).includes(exampleId)) deleteResult(environment.store, exampleId);
   }
 

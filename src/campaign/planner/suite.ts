@@ -36,7 +36,7 @@ const PROPERTIES = { ...OF_RAFT, ...OF_RAFT_MESSAGES, Linearizability: OF_CLIENT
 /** A run that is unknown only for one of these reasons has still been judged to its end. */
 const HARMLESS_DOUBTS: readonly (string | undefined)[] = ['thin-evidence', 'probe-failed', 'excused'];
 
-type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 'cause'>;
+type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 'cause' | 'runId' | 'exampleId'>;
 
 /** The conformance suite on one cluster: which cases it can have, their runs, and what has become of each. */
 export class Suite {
@@ -144,7 +144,7 @@ export class Suite {
 
   private noteResults(batch: readonly ConformanceCase[], run: PlayedRun): void {
     const { state } = this;
-    const { cases: all = [], verdict, doubt, cause } = run;
+    const { cases: all = [], verdict, doubt, cause, runId = run.exampleId } = run;
     const results = all.filter(({ noMessages }) => !noMessages);
     if (results.length > 0) delete state.isPresumed;
     if (batch.length === 0)
@@ -172,7 +172,7 @@ export class Suite {
       const { result, step, reason, departure } = own && (isJudged || own.result !== 'passed') ? own : unjudged;
       const row = this.rowOf(name);
       const tries = (row.tries ?? 0) + 1;
-      Object.assign(row, { result, step, reason: result === 'failed' ? cause : reason, departure, tries });
+      Object.assign(row, { result, step, reason: result === 'failed' ? cause : reason, departure, tries, runId });
     }
   }
 

@@ -55,7 +55,10 @@ const MOST_EVENTS = 250_000;
 /** An example that took this long is stored from memory, without the logs that a second execution would write. */
 const COSTLY_EXAMPLE_MS = 2000;
 
-export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress' | 'isAmongServers'> & {
+export type RequestEnvironment = Pick<
+  RunEnvironment,
+  'catalogue' | 'signal' | 'onProgress' | 'isAmongServers' | 'origin'
+> & {
   readonly store: ResultsStore;
   /** Time until the budget cuts the run off. */
   readonly leftMs?: (() => number) | undefined;
@@ -190,7 +193,7 @@ async function performOnce(
       isKept ||= reading.isKept;
       return reading.isKept || reading.isExample;
     };
-    const repeats = ({ wallMs }: RunRecord): boolean => isKept || wallMs < COSTLY_EXAMPLE_MS;
+    const repeats = ({ wallMs }: RunRecord): boolean => isKept || (!request.isExample && wallMs < COSTLY_EXAMPLE_MS);
     const tried = await (request.isOnce ? tryRunOnce : tryRun)(options, {
       ...environment,
       keeps: tellsAndKeeps,

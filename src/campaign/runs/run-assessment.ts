@@ -67,7 +67,9 @@ export function assessRun(record: RunRecord, request: RunRequest, isInterrupted:
     if (keeps.unless.some((each) => isNewVariant(first, each))) return true;
     return occurrences.some(isSample) || all.some((seen) => !keeps.unless.some((each) => sameFailure(each, seen)));
   };
-  const isExample = request.excused !== undefined && lacksExample(request.excused, news.checks);
+  const isExample =
+    (request.isExample === true && !isExcused) ||
+    (request.excused !== undefined && lacksExample(request.excused, news.checks));
   return { news, failures, later, placed, occurrences, isExcused, isKept: !isExcused && isWanted(), isExample };
 }
 

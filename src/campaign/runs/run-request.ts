@@ -42,6 +42,8 @@ export interface RunRequest {
     | undefined;
   /** What the campaign has excused so far. A run with another marked finding or warning is stored too, as its example. */
   readonly excused?: readonly CaveatCount[] | undefined;
+  /** Whether the run is stored as an example even if it finds nothing, because a page links to it. Default: false. */
+  readonly isExample?: boolean | undefined;
   /** Whether a replayable run writes its folder as it goes, so that keeping it takes no second execution. Default: false. */
   readonly isOnce?: boolean | undefined;
   /** Whether its summary has `builds`. Default: false. */

@@ -1,5 +1,5 @@
 import { messageOf } from '../../core/kernel/errors.js';
-import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { type CampaignRecord, linkedIdOf } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type FailureId, nameOf } from '../../results/verdict/failure.js';
 import type { AdmissionControl } from '../../run/context/machine/admission-control.js';
@@ -85,6 +85,7 @@ export class ShrinkQueue {
       threads = ShrinkThreads.of(found.options, jobs, catalogue, traces, pool?.idleThreads?.());
       await task.shrink(found, {
         ...{ store, signal, headroom, threads },
+        origin: { campaign: linkedIdOf(record), isShrunk: true },
         catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
         leftMs: () => fromMs + timeMs - budget.spentMs(),
         onProgress: (progress) => onProgress?.(progress, { number: 0, of: 0, title: `shrinking ${name}` }),

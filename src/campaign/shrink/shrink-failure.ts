@@ -30,7 +30,7 @@ import { isSmallerRun } from './size.js';
 export interface ShrinkSettings
   extends Pick<
     ShrinkEnvironment,
-    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'limits' | 'headroom' | 'threads' | 'onProgress'
+    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'limits' | 'headroom' | 'threads' | 'onProgress' | 'origin'
   > {
   readonly store: ResultsStore;
   /** Whether the failure also gets a schedule and its story. */

@@ -4,7 +4,6 @@ import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { CERTIFICATE_PAGES } from '../../campaign/certificate/certificate-pages.js';
 import { testedScopeLines } from '../../campaign/certificate/describe-options.js';
-import { isCertifiable } from '../../campaign/certificate/issue-certificate.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import {
   type Verification,
@@ -14,6 +13,7 @@ import {
 import { worstVerdict } from '../../core/contracts/checker.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
+import { isCertifiable } from '../../results/report/campaign/kind.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';

@@ -437,7 +437,7 @@ function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: Campaign
 /** The warnings, what was excused, and a line for the checks that did not judge every run. */
 function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
   const caveats = caveatsOf(record);
-  const { marked, unjudged } = summarizeCaveats(caveats);
+  const { marked, unjudged } = summarizeCaveats(caveats, propertiesOfCampaign(record));
   const expected = describeExpected(caveats);
   return [
     ...caveatRows(caveats).warnings.flatMap((row) => [

@@ -5,7 +5,7 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../store/caveats.js';
-import type { PropertyCount, PropertyRow, PropertyStatus } from '../store/properties.js';
+import { type PropertyCount, type PropertyRow, type PropertyStatus, runsOf } from '../store/properties.js';
 import { caveatsOf } from '../verdict/caveats.js';
 import { caveatRows, timesOf } from '../words/describe-caveats.js';
 import { casesLackingFor } from './cases.js';
@@ -84,11 +84,6 @@ function statusOf(property: PropertyCount): PropertyStatus {
   if (undecided) return 'undecided';
   if (held + partly === 0) return 'unchecked';
   return 2 * held > runsOf(property) ? 'holds' : 'partly';
-}
-
-/** The number of runs that had a check of the property. */
-export function runsOf({ runs }: PropertyCount): number {
-  return Object.values(runs).reduce((sum, each) => sum + each, 0);
 }
 
 function summaryOf(property: PropertyCount, status: PropertyStatus, countsRuns: boolean): string {

@@ -3,11 +3,12 @@ import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { suiteOf } from '../properties/cases.js';
 import { propertiesOfCampaign, replaysBesideRuns } from '../properties/table.js';
-import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
+import { type CampaignRecord, type CampaignRun, storedRunsOf } from '../store/campaign-record.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
 import { verdictForCi } from '../verdict/known.js';
 import { checkLabelOf } from '../verdict/marks.js';
+import { describeReported, reportedRunsOf } from '../verdict/reported-runs.js';
 import { countRuns, tallyOf } from '../verdict/tally.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { notTestedOf } from '../words/describe-result.js';
@@ -53,8 +54,8 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     nightsSection(campaign),
     knownFailuresSection(campaign),
     leftOutSection(campaign),
-    caveatsSection(caveatsOf(campaign)),
-    casesSection(suiteOf(campaign)),
+    caveatsSection(caveatsOf(campaign), properties),
+    casesSection(suiteOf(campaign), storedRunsOf(campaign)),
     limitsSection(campaign),
     tallySection(campaign),
     episodeSourcesSection(sourceRows(campaign)),
@@ -144,17 +145,21 @@ ${coverageTables(rows, { open: true, where: 'Runs' })}`,
   );
 }
 
-function runsSection({ runs }: CampaignRecord): Section | undefined {
-  if (runs.length === 0) return undefined;
-  const rows = runs.map(
-    (run) => html`<tr><td>${runBadges(run)}</td>
+function runsSection(campaign: CampaignRecord): Section | undefined {
+  if (campaign.runs.length === 0) return undefined;
+  const listed = new Map(campaign.runs.map((run) => [run.runId, run]));
+  const rows = reportedRunsOf(campaign).map(({ runId, title, verdict, seed }) => {
+    const run = listed.get(runId);
+    if (!run)
+      return html`<tr><td>${verdictBadge(verdict)}</td><th scope="row"><a href="${reportUrlOf(runId)}">${rewordForUsers(title)}</a></th><td class="number" data-label="seed">${seed}</td><td></td><td></td></tr>`;
+    return html`<tr><td>${runBadges(run)}</td>
 <th scope="row"><a href="${reportUrlOf(run.runId)}">${rewordForUsers(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
-<td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,
-  );
+<td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`;
+  });
   return foldedSection(
-    { id: 'runs', title: 'Runs', gist: `${grouped(runs.length)} with a report` },
+    { id: 'runs', title: 'Runs', gist: describeReported(rows.length) },
     html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th><th scope="col" class="number">Acknowledged</th><th scope="col" class="number">Duration</th></tr></thead><tbody>${rows}</tbody></table>`,
   );
 }

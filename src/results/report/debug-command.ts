@@ -19,8 +19,15 @@ export function debugCommand(run: RunRecord): string | undefined {
 /**
  * The argument that names a run in a command. The id is enough in the default folder, `results`. Elsewhere the path comes
  * from the page's own URL: the file cannot contain the path, because `assay verify` renders it again in any folder.
+ *
+ * @param served the folder of results, if `assay serve` has told it
  */
-export function runArgument(id: string, { protocol, pathname }: { protocol: string; pathname: string }): string {
+export function runArgument(
+  id: string,
+  { protocol, pathname }: { protocol: string; pathname: string },
+  served?: string,
+): string {
+  if (served !== undefined) return shellQuote(`${served}/${id}`);
   const parts = protocol === 'file:' ? (tryOrUndefined(() => decodeURIComponent(pathname))?.split('/') ?? []) : [];
   const [results, folder] = parts.slice(-3);
   if (results === 'results' || (folder !== id && folder !== 'latest')) return shellQuote(id);

@@ -19,9 +19,9 @@ export function plainName(text: string): string {
   return text.toLowerCase().replace(/[-_ ]/g, '');
 }
 
-/** The words of a query, apart from its verdicts, and those. */
+/** The words of a query, apart from its verdicts, and those. "seed 2" is one word. */
 export function parseQuery(query: string): { words: string[]; verdicts: string[] } {
-  const all = query.split(/\s+/).filter(Boolean);
+  const all: string[] = query.match(/(?:--)?seed[ =]*\d+(?!\S)|\S+/gi) ?? [];
   return {
     words: all.filter((word) => !VERDICTS.includes(word.toLowerCase())),
     verdicts: all.map((word) => word.toLowerCase()).filter((word) => VERDICTS.includes(word)),
@@ -38,7 +38,7 @@ export function matchRows(rows: readonly Searchable[], query: string): Match[] {
   const { words, verdicts } = parseQuery(query);
   const phrase = plainName(words.join(''));
   const isName = words.every((word) => /^[a-z-]+$/i.test(word)) && rows.some((row) => hasName(row, phrase));
-  const wanted = isName ? [phrase] : words.map(plainName);
+  const wanted = isName ? [phrase] : words.map((word) => plainName(word).replace(/^seed=?(\d+)$/, '|seed$1|'));
   return rows.map(({ verdict, text, harmless }) => {
     if (verdicts.length > 0 && !verdicts.includes(verdict)) return 'none';
     const missing = wanted.filter((word) => !text.includes(word));

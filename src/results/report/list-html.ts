@@ -9,11 +9,13 @@ import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
 import { hasTestedLittle, LITTLE_TESTED } from '../words/describe-result.js';
 import { describeScenario, nameWithOptions } from '../words/describe-run.js';
 import { changedOptionsOf, optionsInTitle } from '../words/describe-system.js';
+import { violationAnchorOf } from './anchors.js';
 import { bugFolderSection } from './campaign/bugs-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
 import { type ListedFindings, listedFindingsOf } from './list-findings.js';
 import { FAILURES_FIRST, groupResults, type ListGroup, listedVerdictOf, runIdsOf } from './list-groups.js';
+import { bugsShownBy, describeCopy, describeStoredRuns } from './list-origins.js';
 import { type ListEntry, recordOf, startedAt, verdictOf } from './list-results.js';
 import { html, type Markup } from './page/markup.js';
 import { renderPage } from './page/shell.js';
@@ -21,7 +23,7 @@ import { verdictBadge } from './page/verdict-badge.js';
 import { readableTime } from './page/verdict-banner.js';
 
 /**
- * The page that lists the bugs, and then all results with a filter: failures first, and runs under their campaign.
+ * The page that lists the bugs, and then all results under a filter: failures first, and runs under their campaign.
  *
  * @param isServed false for a file in the folder of results, which can neither delete nor unpack
  */
@@ -31,8 +33,8 @@ export function renderListPage(folder: string, entries: readonly ListEntry[], sc
     title: `Assay: results of ${folder}`,
     body: html`<main class="column list">
 <p class="eyebrow"><span><b>Assay</b> results</span><span class="mono">${folder}</span></p>
-${bugs.length > 0 ? html`<h1>Bugs and results</h1>${bugs}<section><h2>Runs and campaigns</h2></section>` : html`<h1>Runs and campaigns</h1>`}
-${entries.length === 0 ? html`<p class="lede">There are no results yet. Start a run: <code>npx --no assay run raft</code></p>` : list(entries, isServed, bugs.length === 0)}
+<h1>${bugs.length > 0 ? 'Bugs and results' : 'Runs and campaigns'}</h1>
+${entries.length === 0 ? html`<p class="lede">There are no results yet. Start a run: <code>npx --no assay run raft</code></p>` : list(entries, isServed, bugs)}
 </main>`,
     script,
     asksServer: isServed,
@@ -62,15 +64,16 @@ interface Listing {
   readonly ids: ReadonlySet<string>;
 }
 
-function list(entries: readonly ListEntry[], isServed: boolean, isFirst: boolean): Markup {
+function list(entries: readonly ListEntry[], isServed: boolean, bugs: readonly Markup[]): Markup {
   const listing = { isServed, ids: new Set(entries.map(({ id }) => id)) };
   const chips = FAILURES_FIRST.map(
     (verdict) =>
       html`<button type="button" data-only="${verdict}">${verdictBadge(verdict)} <span>${entries.filter((entry) => listedVerdictOf(entry) === verdict).length}</span></button>`,
   );
-  return html`<div class="toolbar"><label>Filter <input type="search" placeholder="stale-read, election safety, docker" aria-label="Show only results with these words, anomalies or properties"${isFirst ? html` autofocus` : undefined}></label>
+  return html`<div class="toolbar"><label>Filter <input type="search" placeholder="stale-read, election safety, seed 2" aria-label="Show only results with these words, anomalies or properties" autofocus></label>
 <span class="group"><button type="button" data-only="">All <span>${entries.length}</span></button>${chips}</span>
 <span class="muted" aria-live="polite"><span id="count">${entries.length}</span> results</span><button type="button" id="others" class="small" hidden></button></div>
+${bugs.length > 0 ? html`<div id="unfiltered">${bugs}<section><h2>Runs and campaigns</h2></section></div>` : undefined}
 <table class="stack rows"><thead><tr><th scope="col">Verdict</th><th scope="col">What</th><th scope="col" class="number">Seed</th><th scope="col">Started</th><th scope="col" class="number">Size</th><th scope="col">Files</th></tr></thead>
 ${groupResults(entries).map((group) => groupRows(group, listing))}</table>`;
 }
@@ -79,7 +82,7 @@ function groupRows(group: ListGroup, listing: Listing): Markup {
   const { head, runs } = group;
   const parts = runs.map((run, at) => {
     const isExtra = runs.length > UNFOLDED_RUNS && (at >= UNFOLDED_RUNS || listedVerdictOf(run) !== 'invalid');
-    return row({ head: run, runs: [] }, listing, { campaignId: head.id, isExtra });
+    return row({ head: run, runs: [] }, listing, { owner: head, isExtra });
   });
   return html`<tbody>${row(group, listing)}${parts}</tbody>`;
 }
@@ -90,26 +93,40 @@ function deleteButton(entry: ListEntry): Markup {
 }
 
 /** @param part for a run under its campaign. An extra one is hidden until the reader unfolds the campaign. */
-function row(group: ListGroup, listing: Listing, part?: { campaignId: string; isExtra: boolean }): Markup {
+function row(group: ListGroup, listing: Listing, part?: { owner: ListEntry; isExtra: boolean }): Markup {
   const { head: entry, runs } = group;
   const href = (file: string) => `${encodeURIComponent(entry.id)}/${file}`;
   const findings = listedFindingsOf(entry, runs);
   const record = entry.kind === 'run' ? entry.run : entry.kind === 'campaign' ? entry.campaign : undefined;
+  const campaign = part?.owner.kind === 'campaign' ? part.owner.campaign : undefined;
+  const bugs = campaign ? bugsShownBy(entry.id, campaign) : [];
+  const notes = [describeCopy(entry, campaign) ?? [], ...bugs.map((name) => `bug ${name}`)].flat();
   const names = [
+    `seed ${seedOf(entry)}`,
+    ...bugs,
+    ...casesAndBugsOf(entry),
     ...findings.anomalies.map(({ name }) => name),
     ...findings.broken,
     ...findings.aliases,
     record ? nameWithOptions('', changedOptionsOf(record)) : '',
-    part?.campaignId ?? '',
+    part?.owner.id ?? '',
   ];
   const fold = html`<button type="button" class="small" data-fold aria-expanded="false">${count(runs.length, 'stored run')}</button>`;
   return html`<tr data-row="${entry.id}" data-verdict="${listedVerdictOf(entry)}" data-names="${names.join('|')}" data-harmless="${findings.harmless.join('|')}"${part && html` class="part${part.isExtra ? ' extra' : ''}"`}>
 <td class="nowrap">${badge(entry)}</td>
-<th scope="row">${what(entry, href, failureNames(findings, listing))}${runs.length > UNFOLDED_RUNS ? fold : undefined}</th>
+<th scope="row">${what(group, href, html`${notes.map((note) => html` <span class="note">${note}</span>`)}${failureNames(findings, listing)}`)}${runs.length > UNFOLDED_RUNS ? fold : undefined}</th>
 <td class="number" data-label="seed">${seedOf(entry)}</td>
 <td class="nowrap" data-label="started">${readableTime(startedAt(entry))}${lengthOf(entry)}</td>
 <td class="number" data-label="size">${formatSize(entry.bytes)}</td>
 <td>${files(entry, href, listing.isServed)} ${part || !listing.isServed || entry.kind === 'broken' ? undefined : deleteButton(entry)}</td></tr>`;
+}
+
+/** The cases that a run has played, or the failed cases and the bugs of a campaign. */
+function casesAndBugsOf(entry: ListEntry): string[] {
+  if (entry.kind === 'run') return entry.run.cases?.map(({ name }) => name) ?? [];
+  const { conformance, bugs } = entry.kind === 'campaign' ? entry.campaign : {};
+  const failed = conformance?.cases.filter(({ result }) => result === 'failed') ?? [];
+  return [...failed, ...(bugs?.news ?? [])].map(({ name }) => name);
 }
 
 function badge(entry: ListEntry): Markup {
@@ -125,7 +142,7 @@ function badge(entry: ListEntry): Markup {
     : verdictBadge('unknown', 'Unfinished');
 }
 
-function what(entry: ListEntry, href: (file: string) => string, failures: Markup | undefined): Markup {
+function what({ head: entry, runs: stored }: ListGroup, href: (file: string) => string, failures: Markup): Markup {
   switch (entry.kind) {
     case 'run': {
       const { run } = entry;
@@ -140,7 +157,7 @@ function what(entry: ListEntry, href: (file: string) => string, failures: Markup
         runs > 0 ? `${grouped(runs)} ${verdict}` : [],
       );
       return html`<a href="${href(CAMPAIGN_FILES.html)}">${kindOf(campaign).title}: ${campaign.system}${optionsInTitle(campaign)} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}</a>${failures}
-<div class="checkfacts">${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${entry.id}</div>
+<div class="checkfacts">${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${describeStoredRuns(stored, campaign)} · ${entry.id}</div>
 <div class="checkfacts">${describeWork(testedTotalsOf(campaign))}${campaign.bugs && ` · bugs: ${describeBugChanges(campaign.bugs)}`}</div>`;
     }
     case 'hunt':
@@ -150,11 +167,11 @@ function what(entry: ListEntry, href: (file: string) => string, failures: Markup
   }
 }
 
-/** The anomalies and the broken properties. Each anomaly links to a report that shows it. */
+/** The anomalies and the broken properties. Each anomaly links to its place in a report. */
 function failureNames({ anomalies, broken }: ListedFindings, { ids }: Listing): Markup | undefined {
   const links = anomalies.map(({ name, runId = '' }) =>
     ids.has(runId)
-      ? html`<a href="${encodeURIComponent(runId)}/${REPORT_FILE}">${name}</a> `
+      ? html`<a href="${encodeURIComponent(runId)}/${REPORT_FILE}#${violationAnchorOf(name)}">${name}</a> `
       : html`<span>${name}</span> `,
   );
   if (links.length === 0) return undefined;

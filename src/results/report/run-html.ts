@@ -14,6 +14,7 @@ import { markedSection } from './page/marked-section.js';
 import { html, type Markup } from './page/markup.js';
 import { missingTraceSection } from './page/missing-trace-section.js';
 import { pbftPhasesSection } from './page/phases-section.js';
+import { playedCasesSection } from './page/played-cases-section.js';
 import { runFactsSection } from './page/run-facts-section.js';
 import { RUN_STYLE } from './page/run-style.js';
 import { renderPage } from './page/shell.js';
@@ -38,6 +39,7 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   timelineSection,
   checksSection,
   markedSection,
+  playedCasesSection,
   faultsSection,
   traitorsSection,
   missingTraceSection,

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
@@ -25,6 +26,7 @@ import { renderListPage } from './list-html.js';
 import { listResults } from './list-results.js';
 import { hasAllowedHost, isFromOwnPage } from './own-page.js';
 import { renderHtml } from './run-html.js';
+import { asServed } from './served-page.js';
 
 export interface ServeOptions {
   readonly store: ResultsStore;
@@ -122,10 +124,14 @@ async function answer(store: ResultsStore, request: IncomingMessage, response: S
   const path = recordedFile(join(store.path, id, file));
   const aroundUs = file === REPORT_FILE ? chosenTimeUs(url) : undefined;
   const info = statOf(path);
-  if (info?.isFile() && aroundUs === undefined) return await sendFile(path, info.size, extname(file), response);
+  const sendPage = (page: string) => send(response, 200, asServed(page, store), '.html');
+  if (info?.isFile() && aroundUs === undefined) {
+    if (extname(path) === '.html') return sendPage(await readFile(path, 'utf8'));
+    return await sendFile(path, info.size, extname(file), response);
+  }
   if (file !== REPORT_FILE) return send(response, 404, `${id} has no ${file}.\n`);
   // A run that is in progress, or whose harness was killed, has no report yet. Render one from what was recorded.
-  send(response, 200, await renderHtml(join(store.path, id), aroundUs === undefined ? {} : { aroundUs }), '.html');
+  sendPage(await renderHtml(join(store.path, id), aroundUs === undefined ? {} : { aroundUs }));
 }
 
 /** Sends a file. A compressed one is decompressed by the browser, or here for a client that cannot do so. */

@@ -213,8 +213,10 @@ export const campaignRunSchema = z.object({
   judgesService: z.boolean().optional(),
 });
 
-/** A varied run that found nothing. It has no folder. */
+/** A varied run that found nothing. It has a folder only as an example: of a finding in `caveats`, or of its cases. */
 const variedRunSchema = z.object({
+  /** Only for a run of conformance cases. */
+  runId: z.string().optional(),
   title: z.string(),
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
@@ -449,6 +451,7 @@ type WithFolders = { readonly runIds?: readonly string[] | undefined };
 export interface RunReferences {
   readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
   readonly replaced?: readonly WithFolder[] | undefined;
+  readonly varied?: readonly WithFolder[] | undefined;
   readonly failures?:
     | readonly {
         readonly smallest?: WithFolder;
@@ -468,7 +471,7 @@ export interface RunReferences {
  * version.
  */
 export function storedRunsOf(owner: RunReferences): string[] {
-  const { runs, replaced = [], failures = [], tally = [], error, search, caveats, bugs } = owner;
+  const { runs, replaced = [], varied = [], failures = [], tally = [], error, search, caveats, bugs } = owner;
   const shown = failures.flatMap(({ smallest, story, variants = [] }) => [smallest, story, ...variants]);
   const listed: WithFolder[] = [
     ...(Array.isArray(runs) ? runs : []),
@@ -476,7 +479,13 @@ export function storedRunsOf(owner: RunReferences): string[] {
     ...shown,
     ...(bugs ? [...bugs.replays, ...bugs.occurrences] : []),
     ...(caveats?.counts.map(({ example }) => example) ?? search?.warnings ?? []),
+    ...varied,
   ];
   const counted = [...tally, error].flatMap((row) => row?.runIds ?? []);
   return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...counted])];
+}
+
+/** The id to which the campaign's runs link. Those of a shard are copied to a campaign that has no name yet. */
+export function linkedIdOf({ id, shard }: CampaignRecord): string | undefined {
+  return shard ? undefined : id;
 }

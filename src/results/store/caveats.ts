@@ -37,7 +37,9 @@ const caveatCountSchema = z.object({
     .number()
     .int()
     .positive()
-    .describe('Number of runs. In the row that sums up the remaining messages, a run counts once for each message.'),
+    .describe(
+      'Number of runs. In the row that sums up the remaining messages, a run counts once for each message. For a skipped check, pages show the count of its properties instead, which includes inconclusive runs.',
+    ),
   example: z
     .object({ title: z.string(), summary: z.string(), replay: z.string().optional(), runId: z.string().optional() })
     .describe('The first of these runs that was stored. If none was stored, the first run.'),

@@ -52,3 +52,8 @@ export type Outcome = (typeof OUTCOMES)[number];
 export type PropertyCount = z.infer<typeof propertyCountSchema>;
 export type PropertyRow = z.infer<typeof propertyRowSchema>;
 export type PropertyStatus = PropertyRow['status'];
+
+/** The number of runs that had a check of the property. */
+export function runsOf({ runs }: PropertyCount): number {
+  return Object.values(runs).reduce((sum, each) => sum + each, 0);
+}

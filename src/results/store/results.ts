@@ -208,7 +208,7 @@ export class ResultsStore {
     if (!this.names().includes(id)) return;
     new RunFolder(join(this.path, id)).write(
       EXAMPLE_FILE,
-      'A campaign kept this run as an example of a finding that was not counted as a violation, or of an additional bug.\n',
+      'A campaign kept this run as an example of a finding that was not counted as a violation, of conformance cases, or of an additional bug.\n',
     );
     if (this.latest() === id) this.relinkLatest();
   }

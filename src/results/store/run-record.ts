@@ -306,6 +306,10 @@ export type EarlyEnd = z.infer<typeof cutSchema>;
 export const runRecordSchema = z.object({
   format: z.literal(1),
   id: z.string(),
+  /** The id of the campaign that made the run. Absent in a shard, and in records of older versions. */
+  campaign: z.string().optional(),
+  /** Present if a campaign made the run while it shrank another. */
+  isShrunk: z.boolean().optional(),
   options: storedOptionsSchema,
   /** The names of those `systemOptions` that have their default values. Titles omit them. Absent in older records. */
   optionsAtDefault: z.array(z.string()).optional(),

@@ -15,6 +15,7 @@ const caseRowSchema = z.object({
   reason: z.string().optional().describe('The violation, or why it was not reached or is ruled out.'),
   departure: z.string().optional().describe('The rule of its own from which a node has departed.'),
   tries: z.number().int().nonnegative().optional().describe('How many runs have played it.'),
+  runId: z.string().optional().describe('The run that gave this result, if that run was stored.'),
   isEarlier: z.boolean().optional().describe('Present if it passed on an earlier night, with the same build.'),
 });
 

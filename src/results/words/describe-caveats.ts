@@ -2,6 +2,7 @@ import type { MarkReason } from '../../core/contracts/marks.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import type { CaveatCount, Caveats, ExpectedEffect } from '../store/caveats.js';
+import { type PropertyCount, runsOf } from '../store/properties.js';
 import type { RunRecord } from '../store/run-record.js';
 import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
 import { EXCUSE_RULES, type VerdictEffect } from '../verdict/reasons.js';
@@ -98,17 +99,53 @@ export function describeToReview(caveats: Caveats): string | undefined {
   return times > 0 ? `${count(times, 'finding')} to review` : undefined;
 }
 
-/** "catch-up in 3 of 40 runs", out of the runs that had this check. For findings: "crashes, 5 times in 3 runs". */
-export function describeRunShare({ reason, checker, message, times, runs }: CaveatCount, { checked }: Caveats): string {
-  if (!(reason in EXCUSE_RULES)) return `${checker} in ${grouped(runs)} of ${count(checked[checker] ?? runs, 'run')}`;
+/**
+ * For a warning "catch-up in 3 of 40 runs", out of the runs that had this check. For findings: "crashes, 5 times in 3 runs".
+ *
+ * @param properties the campaign's table, which has the counts of a skipped check
+ */
+export function describeRunShare(
+  row: CaveatCount,
+  caveats: Caveats,
+  properties: readonly PropertyCount[] = [],
+): string {
+  const { reason, checker, message, times, runs } = row;
+  if (!(reason in EXCUSE_RULES)) return describeShares([row], caveats, properties);
   return `${checker}, ${count(times, 'time')} ${message === undefined ? 'with other messages' : `in ${count(runs, 'run')}`}`;
+}
+
+/**
+ * "Catch-up, Stability at rest in 3 of 40 runs; Service during faults in 20 of 40 runs". A skipped check is told by the
+ * properties that it left unconfirmed, with their counts. It keeps its own name and count only if other checks made up for it.
+ */
+function describeShares(
+  rows: readonly CaveatCount[],
+  { checked }: Caveats,
+  properties: readonly PropertyCount[],
+): string {
+  const shares = rows.flatMap(({ reason, checker, runs }) => {
+    const open = properties
+      .filter(({ checks }) => reason === 'not-judged' && checks.includes(checker))
+      .map((each) => {
+        const { unchecked = 0, partly = 0 } = each.runs;
+        return { name: each.name, runs: unchecked >= runs ? unchecked : unchecked + partly, of: runsOf(each) };
+      })
+      .filter((each) => each.runs >= runs);
+    return open.length > 0 ? open : [{ name: checker, runs, of: checked[checker] ?? runs }];
+  });
+  return [...groupBy(shares, ({ runs, of }) => `in ${grouped(runs)} of ${count(of, 'run')}`)]
+    .map(([share, alike]) => `${[...new Set(alike.map(({ name }) => name))].join(', ')} ${share}`)
+    .join('; ');
 }
 
 /** A message that is only the name of a rule, such as `committed-entries-lost`. The report has it. */
 const RULE_NAME = /^[a-z]+(-[a-z]+)+$/;
 
 /** A line for each reason of the findings to review, and one for the checks that did not judge every run, or an empty one. */
-export function summarizeCaveats(caveats: Caveats): { readonly marked: string[]; readonly unjudged: string } {
+export function summarizeCaveats(
+  caveats: Caveats,
+  properties: readonly PropertyCount[],
+): { readonly marked: string[]; readonly unjudged: string } {
   const { marked, unjudged } = caveatRows(caveats);
   const reasons = [...groupBy(marked, ({ reason }) => reason)].map(([reason, rows]) => {
     const { message = '', times: quoted = 0 } = rows.find((row) => row.message && !RULE_NAME.test(row.message)) ?? {};
@@ -117,16 +154,12 @@ export function summarizeCaveats(caveats: Caveats): { readonly marked: string[];
     const example = message && ` (${quoted < times ? `${grouped(quoted)} of them ` : ''}${quote})`;
     return `${count(times, 'finding')}, because ${EXCUSE_RULES[reason as MarkReason].because}${example}`;
   });
-  const shares = groupBy(unjudged, (row) => describeRunShare(row, caveats).slice(row.checker.length));
-  return {
-    marked: reasons,
-    unjudged: [...shares].map(([share, rows]) => rows.map(({ checker }) => checker).join(', ') + share).join('; '),
-  };
+  return { marked: reasons, unjudged: describeShares(unjudged, caveats, properties) };
 }
 
 /** The same in sentences, with the warnings and the expected effects. */
-export function describeCampaignCaveats(caveats: Caveats): string[] {
-  const { marked, unjudged } = summarizeCaveats(caveats);
+export function describeCampaignCaveats(caveats: Caveats, properties: readonly PropertyCount[]): string[] {
+  const { marked, unjudged } = summarizeCaveats(caveats, properties);
   const expected = describeExpected(caveats);
   return [
     marked.length > 0 ? `Not counted as violations: ${marked.join('; ')}.` : '',

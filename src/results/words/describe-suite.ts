@@ -29,7 +29,12 @@ export function describeCases({ cases, obstacle, noMessages, electionsByLot }: S
 }
 
 /** What there is to say beside the result: the step at which the case ended, and why. Empty if nothing. */
-export function describeCaseEnd({ result, step, reason, isEarlier }: CaseRow): string {
+export function describeCaseEnd({
+  result,
+  step,
+  reason,
+  isEarlier,
+}: Pick<CaseRow, 'result' | 'step' | 'reason' | 'isEarlier'>): string {
   if (result === 'failed') return reason ? `violation: ${reason}` : '';
   return [isEarlier && 'on an earlier night', step && `at "${step}"`, reason].filter(Boolean).join(': ');
 }

@@ -73,6 +73,8 @@ interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterOutput
   readonly onFunctions: (functions: FunctionTracer, firstFaultUs: Micros | undefined) => void;
 }
 
+export type RunOrigin = Pick<RunRecord, 'campaign' | 'isShrunk'>;
+
 /** What becomes of the results, in this order. */
 interface ResultHandling {
   /** A hook that may change the checks before the verdict is derived from them. */
@@ -87,6 +89,8 @@ interface ResultHandling {
   readonly needsReport: (record: RunRecord) => boolean;
   /** Store that gets the run's folder; if undefined, no files are written and only the record is returned. */
   readonly store: ResultsStore;
+  /** Who makes the run, for its record. */
+  readonly origin: RunOrigin;
 }
 
 export interface RunEnvironment extends Optional<RunObservers & RunSettings & Inspection & ResultHandling> {

@@ -24,6 +24,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
   const record: RunRecord = {
     format: 1,
     id,
+    ...run.environment.origin,
     options,
     optionsAtDefault: optionsAtDefault(system.options, options.systemOptions, systemOptions),
     words: wordsOf(system, systemOptions),

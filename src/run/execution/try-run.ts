@@ -93,6 +93,7 @@ export async function tryRun(
             performTrial(first.options, {
               catalogue,
               store,
+              origin: environment.origin,
               needsOnlyVerdict,
               signal,
               review,

@@ -48,7 +48,7 @@ async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogu
   };
   const onRun = (run: RunRecord, title: string) => {
     events.push(`end ${title}`);
-    records.push({ ...run, id: '', startedAt: '', wallMs: 0 });
+    records.push({ ...run, id: '', campaign: '', startedAt: '', wallMs: 0 });
   };
   const environment = await smallEnvironment({ catalogue, pool, onRun });
   const turns = runs.map((given, seed): WorkUnit => {

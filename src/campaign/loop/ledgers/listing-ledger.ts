@@ -29,7 +29,8 @@ export class ListingLedger implements RunLedger {
       const more = { ...(judgedSteps && { judgedSteps }), ...(doubt && { doubt: { ...doubt, replay } }) };
       // A proof has each of its schedules once, not for every try.
       const { schedule: _, ...plain } = options;
-      record.varied.push({ title, verdict, options: plain, judgesService, counts, ...more });
+      const shown = run.cases && run.exampleId !== undefined && { runId: run.exampleId };
+      record.varied.push({ ...shown, title, verdict, options: plain, judgesService, counts, ...more });
     } else record.runs.push(entryOf(run));
     if (stored && runId !== undefined) this.environment.onRun?.(stored, title);
   }

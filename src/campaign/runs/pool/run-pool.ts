@@ -132,7 +132,7 @@ export class RunPool implements Pool {
       const summary =
         plugins &&
         (await this.onThread(
-          { request, plugins, results: environment.store.path, isAmongServers, untilMs },
+          { request, plugins, results: environment.store.path, origin: environment.origin, isAmongServers, untilMs },
           environment,
         ));
       return summary ?? (await performRequest(request, { ...environment, isAmongServers }));

@@ -4,6 +4,7 @@ import { ResultsStore } from '../../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
 import type { FailureId } from '../../../results/verdict/failure.js';
 import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../../run/catalogue/catalogue.js';
+import type { RunOrigin } from '../../../run/context/environment.js';
 import type { RunLimits } from '../../../run/context/run-limiter.js';
 import type { Progress } from '../../../run/record/progress.js';
 import { attemptToReproduce, type FailingRun } from '../../shrink/attempt.js';
@@ -16,6 +17,7 @@ export interface RunJob {
   readonly plugins: PluginFiles;
   /** The folder of all results. */
   readonly results: string;
+  readonly origin?: RunOrigin | undefined;
   readonly isAmongServers: boolean;
   /** When the run is cut off, as a Unix time in milliseconds. */
   readonly untilMs: number;
@@ -24,7 +26,7 @@ export interface RunJob {
 }
 
 /** A candidate of the shrinker. */
-export interface ShrinkJob extends Pick<RunJob, 'plugins' | 'untilMs' | 'port'> {
+export interface ShrinkJob extends Pick<RunJob, 'plugins' | 'origin' | 'untilMs' | 'port'> {
   readonly options: RunOptions;
   readonly failure: FailureId;
   readonly limits: Pick<RunLimits, 'afterLoadUs' | 'repeats'>;
@@ -73,7 +75,7 @@ function endOf({ port, untilMs }: RunJob | ShrinkJob): { signal: AbortSignal; le
 }
 
 async function tryCandidate(job: ShrinkJob): Promise<ShrinkJobResult> {
-  const { options, failure, plugins, limits, needsOnlyVerdict, orElse, traces, results, port } = job;
+  const { options, failure, plugins, limits, needsOnlyVerdict, orElse, origin, traces, results, port } = job;
   const { signal, leftMs } = endOf(job);
   const catalogue = await catalogueOf(plugins);
   let stored: RunRecord | undefined;
@@ -81,6 +83,7 @@ async function tryCandidate(job: ShrinkJob): Promise<ShrinkJobResult> {
     signal,
     limits: { ...limits, leftMs },
     needsOnlyVerdict,
+    origin,
     orElse,
     catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
     ...(results !== undefined && { store: new ResultsStore(results) }),
@@ -98,7 +101,7 @@ function asInJson<Value>(value: Value): Value {
 }
 
 async function perform(job: RunJob): Promise<RunSummary | undefined> {
-  const { request, plugins, results, isAmongServers, port } = job;
+  const { request, plugins, results, origin, isAmongServers, port } = job;
   const end = endOf(job);
   // Report no progress at first: most runs of a search end before anyone could read it.
   const quietUntilMs = request.observes && !isAmongServers ? Date.now() + QUIET_MS : 0;
@@ -106,6 +109,7 @@ async function perform(job: RunJob): Promise<RunSummary | undefined> {
     const summary = await performRequest(request, {
       catalogue: await catalogueOf(plugins),
       isAmongServers,
+      origin,
       store: new ResultsStore(results),
       ...end,
       onProgress: (progress) => Date.now() >= quietUntilMs && port?.postMessage(progress satisfies WorkerUpdate),

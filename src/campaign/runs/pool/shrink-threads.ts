@@ -83,7 +83,7 @@ export class ShrinkThreads implements AttemptThreads {
   private async onThread(
     options: RunOptions,
     failure: FailureId,
-    { catalogue, store, signal, limits, needsOnlyVerdict, orElse, onProgress = () => {} }: AttemptEnvironment,
+    { catalogue, store, signal, limits, needsOnlyVerdict, orElse, origin, onProgress = () => {} }: AttemptEnvironment,
   ): Promise<ShrinkJobResult | undefined> {
     const plugins = pluginFilesOf(options, catalogue);
     if (plugins === undefined) return undefined;
@@ -97,7 +97,13 @@ export class ShrinkThreads implements AttemptThreads {
     signal.addEventListener('abort', stop);
     try {
       return await this.threads.run(
-        { ...job, needsOnlyVerdict, orElse, limits: { afterLoadUs: limits?.afterLoadUs, repeats: limits?.repeats } },
+        {
+          ...job,
+          needsOnlyVerdict,
+          orElse,
+          origin,
+          limits: { afterLoadUs: limits?.afterLoadUs, repeats: limits?.repeats },
+        },
         { transferList: [port], ...(!store && { signal: AbortSignal.any([signal, this.closed.signal]) }) },
       );
     } catch {

@@ -56,6 +56,7 @@ export class CaseRuns {
           title,
           options: await suite.runOf(batch, seedOf(title, record)),
           keeps: 'failed',
+          isExample: true,
           endsEarly: true,
         }),
         learn: (run) => suite.learn(batch, run),

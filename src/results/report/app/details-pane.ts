@@ -47,7 +47,11 @@ export class DetailsPane {
     { choose, zoomTo, clear }: InspectorActions,
   ) {
     const { view } = scene;
-    this.run = runArgument(view.run.id, location);
+    this.run = runArgument(
+      view.run.id,
+      location,
+      document.querySelector<HTMLElement>('[data-results]')?.dataset.results,
+    );
     const messages = new LinePane(messageSource(view), this.run, choose);
     messages.element.classList.add('messages');
     this.panes = [new LinePane(logSource(view), this.run, choose), messages];

@@ -22,6 +22,8 @@ function wireFilter(input: HTMLInputElement): void {
     const found = new Set(rows.filter((_, at) => isShown(at)).map(([row]) => row));
     for (const group of document.querySelectorAll<HTMLElement>('.rows tbody'))
       showGroup(group, found, input.value.trim() !== '');
+    // The bugs would push the rows that were found off the screen.
+    document.getElementById('unfiltered')?.toggleAttribute('hidden', input.value.trim() !== '');
     count.textContent = found.size === rows.length ? `${rows.length}` : `${found.size} of ${rows.length}`;
     others.hidden = harmless === 0;
     others.disabled = !hasDirect;
@@ -70,7 +72,7 @@ function wireFilter(input: HTMLInputElement): void {
 function searchableOf(row: HTMLElement): Searchable {
   const { verdict = '', names = '', harmless = '' } = row.dataset;
   const cells = [...row.children].map((cell) => cell.textContent).join('\n');
-  return { verdict, text: plainName(`${cells}|${names}`), harmless: plainName(harmless) };
+  return { verdict, text: plainName(`${cells}|${names}|`), harmless: plainName(harmless) };
 }
 
 /** A campaign stays above the runs that were found. */

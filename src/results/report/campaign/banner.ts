@@ -21,7 +21,7 @@ import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
 import { leadParagraphs, readableTime, systemLabel } from '../page/verdict-banner.js';
 import { foldedCommand } from './folded-command.js';
-import { isCertification, kindOf } from './kind.js';
+import { hasCertificate, isCertification, kindOf } from './kind.js';
 import { reportUrlOf } from './report-link.js';
 import { judgedRuns, leaderChangesOf, sumCounts } from './sum-counts.js';
 
@@ -50,7 +50,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
   const [opening, ...others] = [bugs && `Bugs: ${describeBugChanges(bugs)}.`, ...narrative(campaign)].filter(Boolean);
   const faults = campaign.properties && describeFaultsTested(confirmedFaultsOf(campaign), LONGEST_FAULTS);
   return html`<header class="verdict ${mark === 'warning' ? 'unknown' : mark} brief"><div class="column">
-<p class="eyebrow"><span><b>Assay</b> ${kindOf(campaign).noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
+<p class="eyebrow"><span><b>Assay</b> ${kindOf(campaign).noun} report</span>${hasCertificate(campaign) ? html`<a href="certificate.html">Certificate</a>` : undefined}<time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(mark)}<span>${verdictWordOf(campaign)}</span></h1>
 ${leadParagraphs([opening])}${others.map((text) => html`\n<p class="lead">${text}</p>`)}
 ${leadingLinks(campaign)}<p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}${faults && `. ${faults}`}</p>

@@ -1,10 +1,12 @@
 import type { CaseRow, SuiteState } from '../../store/suite.js';
 import { CASE_WORDS, describeCaseEnd, describeCases, listedCases, SUITE_HEADING } from '../../words/describe-suite.js';
+import { caseAnchorOf } from '../anchors.js';
 import { html } from '../page/markup.js';
 import { foldedSection, type Section } from '../page/section.js';
 import { type Mark, verdictBadge } from '../page/verdict-badge.js';
+import { reportUrlOf } from './report-link.js';
 
-const MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
+export const CASE_MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
   passed: 'valid',
   failed: 'invalid',
   'not-reached': 'unknown',
@@ -12,12 +14,14 @@ const MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
   unplayed: 'not-judged',
 };
 
-/** The cases of the conformance suite, each with its rule and its result. */
-export function casesSection(suite: SuiteState | undefined): Section | undefined {
+/** The cases of the conformance suite, each with its rule and its result, and a link if its run is among the stored ones. */
+export function casesSection(suite: SuiteState | undefined, storedRuns: readonly string[]): Section | undefined {
   if (!suite) return undefined;
+  const linked = ({ name, runId = '' }: CaseRow) =>
+    storedRuns.includes(runId) ? html`<a href="${reportUrlOf(runId, caseAnchorOf(name))}">${name}</a>` : name;
   const rows = listedCases(suite).map(
-    (row) => html`<tr><td class="nowrap">${verdictBadge(MARKS[row.result], CASE_WORDS[row.result])}</td>
-<th scope="row">${row.name}<div class="checkfacts">${describeCaseEnd(row)}</div></th>
+    (row) => html`<tr><td class="nowrap">${verdictBadge(CASE_MARKS[row.result], CASE_WORDS[row.result])}</td>
+<th scope="row">${linked(row)}<div class="checkfacts">${describeCaseEnd(row)}</div></th>
 <td data-label="rule">${row.rule}</td><td class="nowrap" data-label="section">${row.section}</td></tr>`,
   );
   const table = html`<table class="stack"><thead><tr><th scope="col">Result</th><th scope="col">Case</th><th scope="col">Rule</th><th scope="col">Section</th></tr></thead><tbody>${rows}</tbody></table>`;

@@ -31,3 +31,12 @@ export function kindOf({ profile }: Pick<CampaignRecord, 'profile'>): Kind {
 export function isCertification(campaign: Pick<CampaignRecord, 'profile'>): boolean {
   return kindOf(campaign) === CERTIFICATION;
 }
+
+/** Whether the campaign gets a certificate when it ends. */
+export function isCertifiable(campaign: CampaignRecord): boolean {
+  return isCertification(campaign) && campaign.shard === undefined;
+}
+
+export function hasCertificate(campaign: CampaignRecord): boolean {
+  return campaign.finished && isCertifiable(campaign) && campaign.runs.length > 0;
+}

@@ -1,3 +1,4 @@
+import { propertiesOfCampaign } from '../../properties/table.js';
 import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
@@ -17,7 +18,7 @@ export function limitsSection(campaign: CampaignRecord): Section | undefined {
   const { verdict, evidence, proof, exploration, calibration, usersPlugins } = campaign;
   const sentences = [
     verdict === 'valid' && !proof && !exploration && evidence?.summary,
-    ...describeCampaignCaveats(caveatsOf(campaign)),
+    ...describeCampaignCaveats(caveatsOf(campaign), propertiesOfCampaign(campaign)),
     ...describeBackends(campaign),
     ...describeHuntCoverage(campaign),
     describeReadings(campaign),

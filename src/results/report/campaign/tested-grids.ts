@@ -69,7 +69,9 @@ function listedEntries(campaign: CampaignRecord, backend: string): GridEntry[] {
   const none = { ...campaign, runs: [], replaced: [], varied: [] };
   const listed = runs
     .filter((run) => run.backend === backend)
-    .flatMap((run) => tallyOfLists({ ...none, runs: [run] }).map((row) => gridEntriesOf(run, row)));
+    .flatMap((run) => tallyOfLists({ ...none, runs: [run] }).map((row) => gridEntriesOf(run, row)))
+    // A cell opens its first run. That should be the one with the fewest other faults and workloads.
+    .sort((left, right) => left.length - right.length);
   const randomized = varied.flatMap((run) => {
     const { options, counts } = run;
     if (options.backend !== backend || !counts) return [];

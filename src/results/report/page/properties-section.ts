@@ -1,7 +1,7 @@
 // The table of properties on a page, and the definitions to which its rows link.
 import { count, grouped } from '../../../core/kernel/count.js';
-import { describeEvidence, describeExcused, runsOf } from '../../properties/table.js';
-import { OUTCOMES, type Outcome, type PropertyRow, type PropertyStatus } from '../../store/properties.js';
+import { describeEvidence, describeExcused } from '../../properties/table.js';
+import { OUTCOMES, type Outcome, type PropertyRow, type PropertyStatus, runsOf } from '../../store/properties.js';
 import { anchorOf } from '../anchors.js';
 import { html, type Markup } from './markup.js';
 import { foldedSection, Section } from './section.js';

@@ -37,6 +37,7 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .invalid { --tone: var(--invalid); --tint: var(--invalid-tint); }
 .unknown { --tone: var(--unknown); --tint: var(--unknown-tint); }
 .eyebrow { display: flex; flex-wrap: wrap; gap: 4px 18px; justify-content: space-between; margin: 0 0 14px; color: var(--muted); font-size: 13px; }
+.eyebrow > :first-child { margin-right: auto; }
 .eyebrow b { color: var(--ink); font-weight: 600; letter-spacing: 0.02em; }
 .verdict h1 { display: flex; align-items: center; gap: 14px; margin: 0; color: var(--tone); font: 600 44px/1.1 var(--serif); letter-spacing: -0.015em; }
 .verdict h1 svg { flex: none; width: 40px; height: 40px; }
@@ -213,6 +214,7 @@ table.phases tr:hover > th { color: var(--accent); }
 .rows [data-fold] { margin-top: 4px; }
 .rows [data-fold]::before { content: "▸ "; }
 .rows [data-fold][aria-expanded="true"]::before { content: "▾ "; }
+.rows .note { display: inline-block; padding: 0 6px; border: 1px solid var(--line); border-radius: 4px; color: var(--muted); font-size: 12px; font-weight: 400; }
 .anomalies { display: flex; flex-wrap: wrap; gap: 4px; margin: 3px 0; }
 .anomalies > * { padding: 1px 6px; border-radius: 4px; background: var(--invalid-tint); color: var(--invalid); font: 600 12px/1.5 var(--mono); text-decoration: none; }
 .rows .broken { color: var(--invalid); font-size: 12.5px; font-weight: 400; }

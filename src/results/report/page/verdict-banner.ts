@@ -8,6 +8,7 @@ import { splitHeadline } from '../../words/headline.js';
 import { withoutNpxDownload } from '../../words/stored-command.js';
 import { headlineStatistics } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
+import { campaignLink } from './campaign-link.js';
 import { commandWords } from './command-words.js';
 import { html, type Markup } from './markup.js';
 import { mutantDiff } from './mutant-diff.js';
@@ -19,7 +20,7 @@ import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
 export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true } = {}): Markup {
   const { options } = run;
   return html`<header class="verdict ${run.verdict}"><div class="column">
-<p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
+<p class="eyebrow"><span><b>Assay</b> run report</span>${campaignLink(run)}<time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
 <h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
 ${run.finished ? leadParagraphs(openingSentencesOf(run)) : undefined}
 ${ruleDefinition(run)}${run.finished ? propertiesStrip(propertiesOfRun(run).filter(({ status }) => run.verdict !== 'invalid' || status === 'broken')) : undefined}

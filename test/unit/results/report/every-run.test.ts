@@ -226,7 +226,7 @@ describe('a hunt', () => {
     }
     const list = renderListPage('results', await listResults(store), '');
     expect(list).toContain(`<a href="${hunt.id}/campaign.html">Hunt: raft on sim</a>`);
-    expect(list).toContain('<a href="story/report.html">VoteOnce</a>');
+    expect(list).toContain('<a href="story/report.html#violation-VoteOnce">VoteOnce</a>');
     deleteWithRuns(store, hunt.id, Date.now());
     expect(store.names()).toEqual(['other']);
   });

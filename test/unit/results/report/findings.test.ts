@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
-import { findingsOf, openingSentences, verdictSentences } from '../../../../src/results/verdict/findings.js';
+import {
+  describeTimes,
+  findingsOf,
+  openingSentences,
+  verdictSentences,
+} from '../../../../src/results/verdict/findings.js';
 
 const check = (checker: string, verdict: Verdict, anomalies: readonly Anomaly[] = []): CheckResult => ({
   checker,
@@ -115,6 +120,12 @@ describe('the findings of a run', () => {
       [stale],
       [undated],
     ]);
+  });
+
+  it('have an exact count only if their checker has counted them all', () => {
+    const counted = { ...check('raft-safety', 'invalid', [commit]), facts: { [commit.kind]: 74 } };
+    const findings = findingsOf([counted, check('linearizability', 'invalid', [stale, stale, stale])]);
+    expect(findings.map((each) => describeTimes(each))).toEqual(['74 times', 'at least 3 times']);
   });
 });
 

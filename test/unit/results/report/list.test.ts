@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { matchRows, plainName } from '../../../../src/results/report/list-filter.js';
 import { listedFindingsOf } from '../../../../src/results/report/list-findings.js';
 import { groupResults } from '../../../../src/results/report/list-groups.js';
+import { renderListPage } from '../../../../src/results/report/list-html.js';
 import type { ListEntry } from '../../../../src/results/report/list-results.js';
 import { verdictBanner } from '../../../../src/results/report/page/verdict-banner.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
@@ -42,6 +43,8 @@ const campaign: ListEntry = {
   hasCertificate: false,
 };
 
+const BUG = { name: 'stale-read-bb6e', state: 'new', runId: 'failed', schedules: [] };
+
 describe('the list of results', () => {
   it('has failures first, and the runs of a campaign under it', () => {
     const groups = groupResults([
@@ -56,6 +59,34 @@ describe('the list of results', () => {
       ['oldest'],
       ['damaged'],
       ['newest'],
+    ]);
+  });
+
+  it('marks the shrunk copies of a campaign, and counts them apart from its runs', () => {
+    const page = renderListPage('results', [campaign, entry(passed), entry({ ...failed, isShrunk: true })], '');
+    expect(page.match(/\d+ with a report, and \d+ shrunk cop\w+|class="note">[^<]*/g)).toEqual([
+      '1 with a report, and 1 shrunk copy',
+      'class="note">shrunk copy',
+    ]);
+  });
+
+  it('finds a run by its whole seed, its case or its bug', () => {
+    const bugs = { replays: [], occurrences: [], nights: [], unexplained: [], news: [BUG] };
+    const cases = [{ name: 'shorter-log', result: 'passed', elections: 1 } as const];
+    const entries = [
+      { ...campaign, campaign: sampleCampaign([passed, failed], { bugs } as never) },
+      entry({ ...passed, cases, options: { ...passed.options, seed: 2 } }),
+      entry({ ...failed, options: { ...failed.options, seed: 25 } }),
+    ];
+    const rows = [...renderListPage('', entries, '').matchAll(/data-row="(.*?)".*?data-names="(.*?)"/g)];
+    const searchables = rows.map(([, , names]) => ({ verdict: '', text: plainName(`|${names}|`), harmless: '' }));
+    const found = (query: string) =>
+      matchRows(searchables, query).flatMap((match, at) => (match === 'direct' ? [rows[at]?.[1]] : []));
+    expect(['seed 2', '--seed 25', 'shorter-log', BUG.name].map(found)).toEqual([
+      ['passed'],
+      ['failed'],
+      ['passed'],
+      ['campaign', 'failed'],
     ]);
   });
 

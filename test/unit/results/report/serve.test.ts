@@ -148,6 +148,18 @@ describe('assay serve', () => {
     expect(page.text).toContain('href="../20261123T140000-raft-sim-register-42/report.html"');
   });
 
+  it('adds a link to the list, and names a run in a command by the folder that it is in now', async () => {
+    const id = '20261123T140000-valid';
+    const commands = [`assay replay ci/${id}/schedule.json`, `assay debug &#39;a b/${id}&#39;`, 'assay replay bugs/a'];
+    writeFileSync(join(store.path, id, 'certificate.html'), ['<time >', ...commands].join('\n'));
+    expect((await get(`${id}/certificate.html`)).text.split('\n')).toEqual([
+      `<a href="../" data-results="${store.path}">All results</a><time >`,
+      `assay replay ${store.path}/${id}/schedule.json`,
+      `assay debug ${store.path}/${id}`,
+      'assay replay bugs/a',
+    ]);
+  });
+
   it('serves the stored bytes of record and history', async () => {
     for (const file of ['run.json', 'history.ndjson']) {
       const { status, text } = await get(`/20261123T140000-valid/${file}`);
@@ -244,7 +256,7 @@ describe.each(['hunt.json', 'exploration.json'])('a search with its %s', (file) 
     expect((await get('/')).text).toContain('<span>VoteOnce</span>');
     const { folder } = writeSampleRun(join(store.path, 'smallest'), { verdict: 'invalid', seconds: 1 });
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    expect((await get('/')).text).toContain('<a href="smallest/report.html">VoteOnce</a>');
+    expect((await get('/')).text).toContain('<a href="smallest/report.html#violation-VoteOnce">VoteOnce</a>');
   });
 
   it('is deleted by the list, and by no other page', async () => {

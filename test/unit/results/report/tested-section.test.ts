@@ -82,6 +82,11 @@ it('a certification has a grid for each backend, with the faults that took effec
   ]);
 });
 
+it('a cell opens the run with the fewest other faults', () => {
+  const runs = [listed('membership', { 'remove-member': 1, cut: 1 }), listed('partition', { cut: 1 })];
+  expect(rowsOf(sampleCampaign([], { runs }))).toContain('Partitions | ✓2→partition');
+});
+
 it('the faults and workloads that a certification has not got to are empty', () => {
   const planned = { title: 'b', workload: 'set', nemesis: 'power', backend: 'sim', seed: 1 };
   const plan = { runs: [planned], faults: [{ backend: 'sim', kinds: ['kill', 'power'] }] } as CampaignRecord['plan'];

@@ -148,7 +148,7 @@ describe('two exits that name a disk error, and one that does not', () => {
       excused: 6,
       summary: expect.stringContaining('; 2 findings to review; 4 expected effects'),
     });
-    const page = caveatsSection(caveatsOf(record))?.text;
+    const page = caveatsSection(caveatsOf(record), [])?.text;
     expect(page).toMatch(/id="findings".*report\.html.*n2 is lost.*id="expected".*n1 is full/s);
   });
 
