@@ -17,8 +17,11 @@ export const CASE_MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
 /** The cases of the conformance suite, each with its rule and its result, and a link if its run is among the stored ones. */
 export function casesSection(suite: SuiteState | undefined, storedRuns: readonly string[]): Section | undefined {
   if (!suite) return undefined;
-  const linked = ({ name, runId = '' }: CaseRow) =>
-    storedRuns.includes(runId) ? html`<a href="${reportUrlOf(runId, caseAnchorOf(name))}">${name}</a>` : name;
+  // A report opens with its violation, so a failed case needs no anchor.
+  const linked = ({ name, result, runId = '' }: CaseRow) =>
+    storedRuns.includes(runId)
+      ? html`<a href="${reportUrlOf(runId, result === 'failed' ? undefined : caseAnchorOf(name))}">${name}</a>`
+      : name;
   const rows = listedCases(suite).map(
     (row) => html`<tr><td class="nowrap">${verdictBadge(CASE_MARKS[row.result], CASE_WORDS[row.result])}</td>
 <th scope="row">${linked(row)}<div class="checkfacts">${describeCaseEnd(row)}</div></th>
