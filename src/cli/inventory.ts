@@ -11,7 +11,7 @@ import {
   untestedFaultsToReport,
   whyNotRunnable,
 } from '../run/plan/unsupported-faults.js';
-import { CONFORMANCE_CASES, type ConformanceCase } from '../scenarios/conformance/index.js';
+import { type ConformanceCase, NAMED_CASES } from '../scenarios/conformance/index.js';
 import { BUILT_IN_SCENARIOS } from '../scenarios/index.js';
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
@@ -102,7 +102,7 @@ export async function takeInventory(catalogue: Catalogue): Promise<PluginInvento
       ...(isBuiltInScenario(name) && { replacesBuiltIn: true }),
     })),
     builtInScenarios,
-    cases: CONFORMANCE_CASES.map(({ name, rule, section, nodes, needs, script }) => ({
+    cases: NAMED_CASES.map(({ name, rule, section, nodes, needs, script }) => ({
       name,
       rule,
       section,

@@ -39,7 +39,7 @@ export async function performCases(
   session: Session,
 ): Promise<void> {
   const suite = await playableSuite(wanted, environment.catalogue);
-  const isSingle = wanted.cases.length === 1;
+  const isSingle = suite.state.cases.length === 1;
   const records: RunRecord[] = [];
   const codes: ExitCode[] = [];
   const causes = new Set<string | undefined>();
@@ -76,8 +76,12 @@ async function playableSuite({ cases, givenOptions, seed }: CasesToPlay, catalog
   // A wrong flag is not the fault of the cases. But a backend that cannot stage them need not be there.
   if (suite && !suite.state.obstacle) await planRun(drawer.target.plain(seed), catalogue);
   if (suite && suite.all().length > 0) return suite;
-  const why = suite ? (suite.state.obstacle ?? suite.state.cases[0]?.reason) : await whyNotSteered(drawer);
-  const what = cases.length === 1 ? `the case "${cases[0]?.name}"` : 'the conformance suite';
+  const why = suite
+    ? (suite.state.obstacle ?? suite.state.cases[0]?.reason ?? 'it is for another protocol')
+    : await whyNotSteered(drawer);
+  const what = cases.every(({ name }) => name === cases[0]?.name)
+    ? `the case "${cases[0]?.name}"`
+    : 'the conformance suite';
   throw new AssayError(
     'unsupported',
     `${system.name} in ${backend} cannot play ${what}: ${why}`,

@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import type { CaseRow } from '../../src/results/store/suite.js';
 import { describeCaseEnd } from '../../src/results/words/describe-suite.js';
-import { CONFORMANCE_CASES } from '../../src/scenarios/conformance/index.js';
-import { canMake, DESIGNS } from './suite/designs.js';
+import { ALL_CASES } from '../../src/scenarios/conformance/index.js';
+import { canMake, DESIGNS, PAXOS } from './suite/designs.js';
 import { playCases } from './suite/matrix.js';
 
 const SIGNS = { failed: 'F', passed: 'P', 'ruled-out': 'R', 'not-reached': '?', unplayed: '?' } as const;
@@ -13,13 +13,17 @@ const SIGNS = { failed: 'F', passed: 'P', 'ruled-out': 'R', 'not-reached': '?', 
  *
  * - `--cases REGEX`, `--designs REGEX`: only those whose names match
  * - `--only correct`, `--only mistakes`: one half
+ * - `--designs paxos`: the cases of Paxos, on our Multi-Paxos
  * - `--seed 1`
  */
 export default async function suite(args: readonly string[]): Promise<void> {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({ args: [...args], options: { cases: text, designs: text, only: text, seed: text } });
-  const cases = CONFORMANCE_CASES.filter(({ name }) => name.match(values.cases ?? ''));
-  const designs = DESIGNS.filter(({ name }) => name.match(values.designs ?? ''));
+  const isPaxos = values.designs === PAXOS.name;
+  const cases = ALL_CASES.filter(
+    ({ name, protocols }) => name.match(values.cases ?? '') && (isPaxos ? protocols?.includes('paxos') : !protocols),
+  );
+  const designs = isPaxos ? [PAXOS] : DESIGNS.filter(({ name }) => name.match(values.designs ?? ''));
   const seed = Number(values.seed ?? 1);
   const [correct, mistaken]: [CaseRow[], CaseRow[]] = [[], []];
   let alarms = 0;

@@ -10,6 +10,9 @@ import { compile } from './compile.js';
 /** Has the system `switch-raft`. */
 export const caseCatalogue = await loadCatalogue(fileURLToPath(new URL('../guests/raft', import.meta.url)));
 
+/** Has the system `switch-paxos`. */
+export const paxosCatalogue = () => loadCatalogue(fileURLToPath(new URL('../guests/paxos', import.meta.url)));
+
 let build: Promise<string> | undefined;
 
 /** Our Raft server with switches, as `test/bench/suite` describes it. It needs Go and Linux. */

@@ -1,13 +1,12 @@
-import type { PartialMessage } from '../../core/history/raft/schema.js';
 import type { Link, SteeredLink } from '../../core/ports/faults.js';
-import { fits } from '../../core/ports/message-patterns.js';
+import { fits, type StepMessage } from '../../core/ports/message-patterns.js';
 import type { RaftWire, SteeredCut } from '../../core/ports/steering.js';
 import { type ActiveFault, addUntilUndone } from '../active-fault.js';
 import type { Scheduler } from '../network/event-queue.js';
 
-/** What a node has written at once. Bytes that complete no message of Raft pass whenever it is their turn. */
+/** What a node has written at once. Bytes that complete no message pass whenever it is their turn. */
 interface Write {
-  readonly messages: readonly PartialMessage[];
+  readonly messages: readonly StepMessage[];
   /** Calls `onArrival` first, unless the receiver is no longer there. */
   deliver(onArrival: () => void): void;
 }
@@ -38,7 +37,7 @@ export class MessageGate {
     readonly wire: RaftWire,
   ) {}
 
-  arrive(lane: Lane, messages: readonly PartialMessage[], deliver: Write['deliver']): void {
+  arrive(lane: Lane, messages: readonly StepMessage[], deliver: Write['deliver']): void {
     lane.waiting.push({ messages, deliver });
     this.advance(lane);
   }
@@ -86,7 +85,7 @@ export class MessageGate {
   private advance(lane: Lane): void {
     const { waiting, link } = lane;
     const rules = this.rulesOf(lane);
-    const passes = (message: PartialMessage) => !rules || (fits(message, rules.passes) && !fits(message, rules.holds));
+    const passes = (message: StepMessage) => !rules || (fits(message, rules.passes) && !fits(message, rules.holds));
     while (waiting[0]?.messages.every(passes)) {
       const { messages, deliver } = waiting.shift() as Write;
       deliver(() => {

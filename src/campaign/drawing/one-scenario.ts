@@ -8,7 +8,7 @@ import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { planRun } from '../../run/plan/plan-run.js';
-import { CONFORMANCE_CASES, type ConformanceCase } from '../../scenarios/conformance/index.js';
+import { ALL_CASES, type ConformanceCase } from '../../scenarios/conformance/index.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { checkedScenario } from './checked-scenario.js';
 import { chosenEntryFor } from './chosen-nemeses.js';
@@ -36,7 +36,7 @@ export function casesNamed(name: string, { scenarios, broken = [] }: Catalogue):
     ...broken.flatMap(({ kind, names }) => (kind === 'scenarios' ? names : [])),
   ];
   if (users.some((own) => scenarioArgument(own) === scenarioArgument(name))) return [];
-  return CONFORMANCE_CASES.filter((each) => name === CONFORMANCE || each.name === scenarioArgument(name));
+  return ALL_CASES.filter((each) => name === CONFORMANCE || each.name === scenarioArgument(name));
 }
 
 /**
@@ -96,7 +96,7 @@ function findScenario(name: string, catalogue: Catalogue): Scenario {
   if (broken) throw broken.error;
   const builtIn = BUILT_IN_SCENARIOS.find((each) => isMeant(each.name));
   if (builtIn) return builtIn;
-  const names = [...users, ...BUILT_IN_SCENARIOS, { name: CONFORMANCE }, ...CONFORMANCE_CASES].map((each) =>
+  const names = [...users, ...BUILT_IN_SCENARIOS, { name: CONFORMANCE }, ...ALL_CASES].map((each) =>
     scenarioArgument(each.name),
   );
   throw new AssayError('unknown-name', `there is no scenario "${name}"`, didYouMean(scenarioArgument(name), names));

@@ -1,4 +1,6 @@
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { protocolOf } from '../../core/contracts/peer-messages.js';
+import { QUORUM_WORDS, type QuorumRule, quorumProperty } from '../../core/contracts/quorum-properties.js';
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { withNemesisOptions } from '../../core/contracts/scenario-steps.js';
 import { groupBy } from '../../core/kernel/maps.js';
@@ -9,7 +11,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type CaseRow, NO_MESSAGES, type SuiteState, wasSteered } from '../../results/store/suite.js';
 import { backendNameOf } from '../../results/words/describe-result.js';
 import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
-import { CONFORMANCE_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
+import { ALL_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import { CONFORMANCE, isLeftOut, LOT_SOURCE } from '../drawing/scenario-table.js';
 import {
@@ -54,7 +56,7 @@ export class Suite {
    *
    * @param stored what an earlier part of the campaign has played
    */
-  static async of(drawer: RunDrawer, stored?: SuiteState, cases = CONFORMANCE_CASES): Promise<Suite | undefined> {
+  static async of(drawer: RunDrawer, stored?: SuiteState, cases = ALL_CASES): Promise<Suite | undefined> {
     const { target } = drawer;
     if (await whyNotSteered(drawer)) return undefined;
     const ofAll = await obstacleToAllSteps(drawer);
@@ -62,17 +64,26 @@ export class Suite {
     const faults = ofAll ? [] : await faultsForSteps(drawer);
     const rows: CaseRow[] = [];
     const playable: ConformanceCase[] = [];
-    for (const each of cases) {
+    const protocol = protocolOf(target.system.peerMessages?.(target.chosenOptions));
+    const nameOf = (key: ConformanceCase['properties'][number]): string =>
+      (protocol && key !== 'Linearizability'
+        ? quorumProperty(key as QuorumRule, QUORUM_WORDS[protocol])
+        : PROPERTIES[key as keyof typeof PROPERTIES]
+      ).name;
+    for (const each of cases.filter(({ protocols }) => (protocol ? protocols?.includes(protocol) : !protocols))) {
       const { name, rule, section } = each;
       const own = !obstacle && (await whyUnplayable(each, faults, drawer));
-      const row = { name, rule, section, properties: each.properties.map((key) => PROPERTIES[key].name) };
+      const row = { name, rule, section, properties: each.properties.map(nameOf) };
       const played = stored?.cases.find((other) => other.name === name && other.tries);
       rows.push(played ?? { ...row, ...(own || { result: 'unplayed' }) });
       if (!obstacle && !own) playable.push(each);
     }
-    const isPresumed = stored ? stored.isPresumed : nodeTraitsOf(target.system).program !== undefined || undefined;
+    const isPresumed = stored
+      ? stored.isPresumed
+      : (!protocol && nodeTraitsOf(target.system).program !== undefined) || undefined;
     const state = { ...stored, cases: rows, obstacle, isPresumed, noMessages: undefined };
-    const suite = new Suite(drawer, state, faults, playable, ofAll ? [] : await lotSizesOf(drawer, faults));
+    // The lot draws its candidates by Raft's rule for votes.
+    const suite = new Suite(drawer, state, faults, playable, ofAll || protocol ? [] : await lotSizesOf(drawer, faults));
     if (stored?.noMessages) suite.giveUpAll();
     return suite;
   }
@@ -203,7 +214,6 @@ async function whyUnplayable(
 export async function whyNotSteered({ target, hasClients }: RunDrawer): Promise<string | undefined> {
   const { system, catalogue } = target;
   if (!hasClients || target.declaresNoLeader(target.plain(0))) return 'it needs clients, and nodes that elect a leader';
-  if (system.peerMessages?.(target.chosenOptions)?.facts) return "the cases are written for Raft's messages";
   const simulator = [...catalogue.backends.values()].find(({ name }) => traitsOf(name, catalogue).virtualTime);
   if (!simulator || !isBuiltInNemesis(RAFT_STEPS, catalogue))
     return `it needs Assay's simulator and its nemesis ${RAFT_STEPS}`;

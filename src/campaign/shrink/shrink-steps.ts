@@ -4,7 +4,7 @@ import { BY_LOT, linesOfWays, parseScripts } from '../../core/contracts/raft-ste
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { StoredScript } from '../../results/store/scripts.js';
 import { withDefaultsOf } from '../../run/record/relocated.js';
-import { CONFORMANCE_CASES, variedName } from '../../scenarios/conformance/index.js';
+import { ALL_CASES, variedName } from '../../scenarios/conformance/index.js';
 import type { FailingRun } from './attempt.js';
 import { fewerWorkloads } from './fewer-workloads.js';
 import {
@@ -202,5 +202,5 @@ function isWrittenForIt(failed: FailedScript): boolean {
 }
 
 function isCase(script: StoredScript): boolean {
-  return CONFORMANCE_CASES.some((each) => [each.name, variedName(each)].includes(String(script.name)));
+  return ALL_CASES.some((each) => [each.name, variedName(each)].includes(String(script.name)));
 }

@@ -11,7 +11,7 @@ import { enumerated } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import * as PROPERTIES from '../../results/properties/catalogue.js';
 import { type Catalogue, ownWorkloadsOf } from '../../run/catalogue/catalogue.js';
-import { CONFORMANCE_CASES } from '../../scenarios/conformance/index.js';
+import { NAMED_CASES } from '../../scenarios/conformance/index.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { type Topic, topicName } from './manual.js';
 
@@ -58,7 +58,7 @@ export function printedNameTopics(): Topic[] {
     ),
     ...pointTopics('Raft', [...Object.values(RAFT_POINTS), ...Object.values(MESSAGE_POINTS)]),
     ...pointTopics('PBFT', Object.values(PBFT_POINTS)),
-    ...CONFORMANCE_CASES.map(({ name, rule, section }) =>
+    ...NAMED_CASES.map(({ name, rule, section }) =>
       entry(
         '32-conformance',
         name,

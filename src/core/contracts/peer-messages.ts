@@ -129,3 +129,8 @@ interface PeerStream {
   /** Whether the writer's process has been replaced since it opened or accepted the connection. Default: false. */
   readonly isFormer?: boolean;
 }
+
+/** The protocol whose `facts` an adapter gives. Undefined for Raft. */
+export function protocolOf(given: PeerMessages | undefined): QuorumProtocol | undefined {
+  return given?.facts && (given.protocol ?? 'paxos');
+}

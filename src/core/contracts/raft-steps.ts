@@ -35,6 +35,8 @@ export const SENTENCES = {
   reachTerm: 'NODE reaches the term of OTHER',
   reachTermBefore: 'NODE reaches the term before that of OTHER',
   elect: 'NODE is elected by OTHERS',
+  electAny: 'NODE or OTHER is elected',
+  electUntil: 'NODE is elected by OTHER until TYPE is PHASE',
   electWithShorterLog: 'NODE is elected by OTHERS with a shorter log',
   ask: 'NODE asks OTHERS for a vote',
   askWithLongerLog: 'NODE asks OTHER for a vote with a longer log',
@@ -53,6 +55,7 @@ export const SENTENCES = {
   offerLog: 'NODE offers its log to OTHER',
   replicate: 'NODE replicates to OTHERS',
   replicateOld: 'NODE replicates old entries to OTHER',
+  leaveHole: 'NODE leaves a hole in the log of OTHER',
   overwrite: 'NODE overwrites the log of OTHER',
   reachOnce: 'NODE reaches OTHER once',
   reject: 'NODE is rejected by OTHER',
@@ -110,6 +113,9 @@ export interface RaftStep {
   readonly count: number;
   /** In `releaseLate`: what the receiver must be. */
   readonly receiver: string | undefined;
+  /** In `electUntil`: the server's name for a message, and whether that must be `sent` or `delivered`. */
+  readonly message?: string;
+  readonly phase?: string;
   /** Whether it ends with "?": the script then goes on if it stalls. */
   readonly mayStall?: boolean;
 }
@@ -151,6 +157,7 @@ const PATTERNS = Object.entries(SENTENCES).map(([verb, sentence]) => {
     .replace('OTHERS', 'S[1-9](?: and S[1-9])*')
     .replace(/NODE|OTHER|RIVAL/g, 'S[1-9]')
     .replace('COUNT', '(?<count>[1-9]\\d*)')
+    .replace('TYPE is PHASE', '(?<message>[\\w./]+) is (?<phase>sent|delivered)')
     .replace('ROLE', '(?<receiver>follower|candidate|leader)');
   return { verb: verb as Verb, pattern: new RegExp(`^${source}$`, 'i') };
 });
@@ -194,11 +201,18 @@ export function parseStep(text: string): RaftStep {
     const [guess] = /^Did you mean.*?\?/.exec(didYouMean(text, examples)) ?? [];
     throw wrong('is not understood', `${guess ? `${guess} ` : ''}\`assay docs conformance\` lists the steps.`);
   }
-  const { count: entries = '1', receiver } = known.pattern.exec(text)?.groups ?? {};
+  const { count: entries = '1', receiver, message, phase = '' } = known.pattern.exec(text)?.groups ?? {};
   if (Number(entries) > MOST_ENTRIES) throw wrong('has too many entries', `Write at most ${MOST_ENTRIES}.`);
   const actors = known.verb === 'askInTerm' ? roles.slice(0, 2) : known.verb === 'remove' ? [] : roles;
   if (new Set(actors).size < actors.length) throw wrong('names a node twice', 'Name different nodes.');
-  return { verb: known.verb, text, roles, count: Number(entries), receiver: receiver?.toLowerCase() };
+  return {
+    verb: known.verb,
+    text,
+    roles,
+    count: Number(entries),
+    receiver: receiver?.toLowerCase(),
+    ...(message && { message, phase: phase.toLowerCase() }),
+  };
 }
 
 /**

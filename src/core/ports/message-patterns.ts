@@ -1,6 +1,4 @@
-import type { PartialMessage } from '../history/raft/schema.js';
-
-/** The types of Raft's messages. A pre-vote promises nothing, so it is a type of its own (thesis §9.6). */
+/** The kinds of message of any quorum protocol, by Raft's names. A pre-vote promises nothing, so it has its own (thesis §9.6). */
 export const MESSAGE_KINDS = [
   'PreVote',
   'PreVoteResponse',
@@ -16,7 +14,33 @@ export const MESSAGE_KINDS = [
 
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
-/** Some of Raft's messages. A message must fit each field that is given. */
+/** The term of a message that names no epoch, such as one of a failure detector. It passes on any link that a step opens. */
+export const NO_TERM = -1;
+
+/** What the steps know of a message, whatever its protocol. */
+export interface StepMessage {
+  readonly kind: MessageKind;
+  /** A term, or a number in the order of the epochs. */
+  readonly term: number;
+  /** In the server's own words. Absent for Raft. */
+  readonly type?: string;
+  /** The last entry that it carries or acknowledges, and the one before those that it carries. */
+  readonly index?: number | undefined;
+  readonly previous?: number | undefined;
+  /** Whether it acknowledges that entry alone. */
+  readonly hasHoles?: boolean;
+  readonly entries?: number | undefined;
+  readonly commit?: number | undefined;
+  /** The end of a candidate's log. */
+  readonly lastIndex?: number | undefined;
+  readonly lastTerm?: number | undefined;
+  /** What an answer says, if Assay can read that. */
+  readonly success?: boolean | undefined;
+  /** Whether it may be a vote. */
+  readonly granted?: boolean;
+}
+
+/** Some messages. A message must fit each field that is given. */
 export interface MessagePattern {
   readonly kind?: MessageKind | undefined;
   readonly term?: number | undefined;
@@ -29,39 +53,20 @@ export interface MessagePattern {
   readonly granted?: boolean | undefined;
 }
 
-export function kindOf(message: PartialMessage): MessageKind {
-  if (!('preVote' in message && message.preVote)) return message.type;
-  return message.type === 'RequestVote' ? 'PreVote' : 'PreVoteResponse';
+export function isCampaign({ kind }: Pick<StepMessage, 'kind'>): boolean {
+  return kind === 'RequestVote' || kind === 'PreVote';
 }
 
-/** The last entry that the message carries or acknowledges. Undefined if it does not say. */
-export function lastIndexOf(message: PartialMessage): number | undefined {
-  if (message.type === 'AppendEntriesResponse') return message.success === false ? undefined : message.matchIndex;
-  if ('lastIncludedIndex' in message)
-    return 'installed' in message && !message.installed ? undefined : message.lastIncludedIndex;
-  if (message.type !== 'AppendEntries' || message.prevLogIndex === undefined) return undefined;
-  return message.prevLogIndex + (message.entryCount ?? message.entries?.length ?? 0);
-}
-
-export function fits(message: PartialMessage, patterns: readonly MessagePattern[] = []): boolean {
-  const index = lastIndexOf(message) ?? 0;
-  const previous = ('prevLogIndex' in message && message.prevLogIndex) || 0;
+export function fits(message: StepMessage, patterns: readonly MessagePattern[] = []): boolean {
+  const { index = 0, previous = 0, granted = false } = message;
   return patterns.some(
-    ({
-      kind,
-      term = message.term,
-      belowTerm = Infinity,
-      minIndex = 0,
-      maxIndex = Infinity,
-      minPrevious = 0,
-      granted,
-    }) =>
-      (kind === undefined || kind === kindOf(message)) &&
+    ({ term = message.term, belowTerm = Infinity, minIndex = 0, maxIndex = Infinity, minPrevious = 0, ...wanted }) =>
+      message.kind === (wanted.kind ?? message.kind) &&
       message.term === term &&
       term < belowTerm &&
       minIndex <= index &&
       index <= maxIndex &&
       minPrevious <= previous &&
-      (granted === undefined || ('granted' in message && message.granted !== false) === granted),
+      granted === (wanted.granted ?? granted),
   );
 }

@@ -1,5 +1,6 @@
 import type { PartialMessage } from '../history/raft/schema.js';
 import type { Fault, FaultSupport, Link } from './faults.js';
+import type { StepMessage } from './message-patterns.js';
 
 /** A cut that lets chosen messages through, for one step in Raft's words. */
 export type SteeredCut = Extract<Fault, { readonly kind: 'cut' }> & { readonly step: string };
@@ -15,11 +16,11 @@ export function canSteer({ cut }: { readonly cut: FaultSupport }): boolean {
 export const NO_STEERING_REASON =
   "only the simulator can stage steps in Raft's words, and only for the reference Raft, Maelstrom nodes and servers with `peerMessages`";
 
-/** Reads Raft's messages for the simulator, and learns which of them arrive. */
+/** Reads the nodes' messages for the simulator, and learns which of them arrive. */
 export interface RaftWire {
-  /** Takes a message that a node is writing now. */
+  /** Takes a message of Raft that a node is writing now. */
   note(message: PartialMessage, group?: string): void;
   /** The messages that were noted since the last call, all of which this link now carries. */
-  written(link: Link): readonly PartialMessage[];
-  delivered(link: Link, message: PartialMessage): void;
+  written(link: Link): readonly StepMessage[];
+  delivered(link: Link, message: StepMessage): void;
 }

@@ -15,8 +15,8 @@ const patterns = z
   .array(
     z.strictObject({
       kind: z.enum(MESSAGE_KINDS).optional(),
-      term: whole,
-      belowTerm: whole,
+      term: z.number().optional(),
+      belowTerm: z.number().optional(),
       minIndex: whole,
       maxIndex: whole,
       minPrevious: whole,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 /** If shards differ on a case, the earlier result counts. */
 export const CASE_OUTCOMES = ['failed', 'passed', 'ruled-out', 'not-reached', 'unplayed'] as const;
 
-export const NO_MESSAGES = "Assay cannot read the nodes' messages as Raft's";
+export const NO_MESSAGES = "Assay cannot read the nodes' messages as those of a protocol that it knows";
 
 const caseRowSchema = z.object({
   name: z.string(),

@@ -5,6 +5,7 @@ import type { CommandCounter } from '../../checkers/test-commands/command-counts
 import type { Checker } from '../../core/contracts/checker.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import type { OwnSteps } from '../../core/contracts/own-steps.js';
+import { protocolOf } from '../../core/contracts/peer-messages.js';
 import type { DataFile, ServerLog } from '../../core/contracts/server-logs.js';
 import { ownNamesOf } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
@@ -117,7 +118,7 @@ export class RunContext {
     this.members = new MemberChangeTracker(options.nodes, system);
     this.roles = options.schedule?.firstLeader === undefined ? undefined : new NodeMapping();
     const hasSteps = plan.nemeses.some(({ nemesis }) => nemesis.raftScript) || scheduledFaults(options).some(isSteered);
-    this.raftWire = hasSteps ? new GroupWire() : undefined;
+    this.raftWire = hasSteps ? new GroupWire(protocolOf(system.peerMessages?.(plan.systemOptions))) : undefined;
     this.random = new Random(options.seed);
     const { workload, checkers, crashes, liveness, commands } = createWorkloadAndCheckers(
       plan,

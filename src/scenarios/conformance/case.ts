@@ -1,4 +1,4 @@
-import type { FaultKind, ScriptSettings, StepSettings } from 'assay/plugin';
+import type { FaultKind, PeerMessages, QuorumRule, ScriptSettings, StepSettings } from 'assay/plugin';
 
 /** A situation in which one rule of Raft alone stands between the cluster and a violation. */
 export interface CaseDefinition {
@@ -15,16 +15,19 @@ export interface CaseDefinition {
     | 'LeaderCompleteness'
     | 'StateMachineSafety'
     | 'Linearizability'
+    | QuorumRule
   )[];
   /** The rules of the specification that say the same. It does not pass if the messages show a departure from one. */
   readonly specifiedBy?: ScriptSettings['rules'];
   /** Steps in Raft's words, or several ways into the situation. */
   readonly script: string | readonly string[];
-  /** The mistakes that must fail it, as `test/guests/raft` names them. */
+  /** The mistakes that must fail it, as `test/guests/raft` or `test/guests/paxos` names them. */
   readonly mistakes: readonly string[];
   /** The guards and defects of `spec/raft` that it stands for. */
   readonly covers?: readonly string[];
   readonly settings?: StepSettings;
+  /** The protocols that it is for. Absent: Raft. */
+  readonly protocols?: readonly PeerMessages['protocol'][];
 }
 
 export interface ConformanceCase extends CaseDefinition {

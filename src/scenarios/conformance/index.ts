@@ -5,6 +5,7 @@ import { LATE_CASES } from './late-messages.js';
 import { LEASE_CASES } from './leases.js';
 import { LOG_CASES } from './logs.js';
 import { MEMBER_CASES } from './members.js';
+import { quorumCases } from './quorum.js';
 import { READ_CASES } from './reads.js';
 import { SESSION_CASES } from './sessions.js';
 import { SNAPSHOT_CASES } from './snapshots.js';
@@ -33,8 +34,7 @@ function costOf({ script, nodes, needs, settings }: ConformanceCase): number {
   );
 }
 
-/** The conformance suite, cheapest case first. The README says how its cases follow from `spec/raft`. */
-export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
+const OF_RAFT = [
   ...VOTE_CASES,
   ...LOG_CASES,
   ...READ_CASES,
@@ -45,9 +45,20 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
   ...SESSION_CASES,
   ...SNAPSHOT_CASES,
   ...MEMBER_CASES,
-]
-  .map(caseOf)
-  .sort((left, right) => costOf(left) - costOf(right));
+];
+
+function cheapestFirst(definitions: readonly CaseDefinition[]): readonly ConformanceCase[] {
+  return definitions.map(caseOf).sort((left, right) => costOf(left) - costOf(right));
+}
+
+/** Raft's suite. The README says how its cases follow from `spec/raft`. */
+export const CONFORMANCE_CASES = cheapestFirst(OF_RAFT);
+
+/** Those of all protocols. A case that Raft shares with others is there twice, by one name. */
+export const ALL_CASES: readonly ConformanceCase[] = [...CONFORMANCE_CASES, ...cheapestFirst(quorumCases(OF_RAFT))];
+
+/** One case of each name. */
+export const NAMED_CASES = ALL_CASES.filter((each) => ALL_CASES.find(({ name }) => name === each.name) === each);
 
 /** @param faults the kinds of fault that the cluster may have */
 export function stepsOfCase(

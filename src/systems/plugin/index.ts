@@ -42,6 +42,7 @@ export { VERSION } from '../../core/contracts/program-options.js';
 export type { JudgedProperty, Property } from '../../core/contracts/property.js';
 export type * from '../../core/contracts/protocol.js';
 export type { Epoch, FactLines, QuorumFacts } from '../../core/contracts/quorum-facts.js';
+export type { QuorumRule } from '../../core/contracts/quorum-properties.js';
 export {
   BY_LOT,
   faultsOfScript,

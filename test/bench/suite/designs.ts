@@ -26,6 +26,9 @@ export const DESIGNS: readonly Design[] = [
   { name: 'no-no-op', design: 'pre-vote+forwarding+sessions+pipeline+joint', batch: 100 },
 ];
 
+/** The server in `test/guests/paxos`, which has one design. */
+export const PAXOS: Design = { name: 'paxos', design: 'plain', batch: 0 };
+
 /** The features without which a mistake cannot be made, or can do no harm. "-" marks one that prevents it, and "|" a choice. */
 const NEEDS: Readonly<Record<string, string>> = {
   'trusts-pre-vote': 'pre-vote',
@@ -85,7 +88,8 @@ const NEEDS_OF_CASES: Readonly<Record<string, string>> = {
 };
 
 /** Whether this design can make the mistake in this case. */
-export function canMake({ design, batch }: Design, mistake: string, { name }: ConformanceCase): boolean {
+export function canMake({ design, batch }: Design, mistake: string, { name, protocols }: ConformanceCase): boolean {
+  if (protocols) return true;
   const features = [...design.split('+'), ...(batch === 1 ? [] : ['batches'])];
   return [NEEDS[mistake], NEEDS_OF_CASES[name]]
     .flatMap((needs) => needs?.split(' ') ?? [])

@@ -5,8 +5,8 @@ import { hash32 } from '../../../src/core/kernel/hash.js';
 import { run } from '../../../src/library.js';
 import type { CaseRow } from '../../../src/results/store/suite.js';
 import type { ConformanceCase } from '../../../src/scenarios/conformance/index.js';
-import { caseCatalogue, switchRaft } from '../../support/cases.js';
-import type { Design } from './designs.js';
+import { caseCatalogue, paxosCatalogue, switchRaft } from '../../support/cases.js';
+import { type Design, PAXOS } from './designs.js';
 
 export interface Played {
   readonly rows: readonly CaseRow[];
@@ -17,20 +17,20 @@ export interface Played {
 /** Plays cases as `assay run --scenario conformance` does. */
 export async function playCases(
   cases: readonly ConformanceCase[],
-  { design, batch }: Design,
+  { name, design, batch }: Design,
   mistake: string,
   seed: number,
 ): Promise<Played> {
-  const drawer = new RunDrawer(
-    { ...(await switchRaft({ design, batch, mistake })), backend: 'sim' },
-    caseCatalogue,
-    [],
-  );
+  const [server, catalogue] =
+    name === PAXOS.name
+      ? [{ system: 'switch-paxos', systemOptions: { mistake } }, await paxosCatalogue()]
+      : [await switchRaft({ design, batch, mistake }), caseCatalogue];
+  const drawer = new RunDrawer({ ...server, backend: 'sim' }, catalogue, []);
   const suite = (await Suite.of(drawer, undefined, cases)) as Suite;
   const violations: string[] = [];
   for (let [runs, [due]] = [0, suite.batchesOf(suite.open())]; due; [due] = suite.batchesOf(suite.open())) {
     const record = await run(await suite.runOf(due, hash32(`run ${runs++}`, seed)), {
-      catalogue: caseCatalogue,
+      catalogue,
       needsOnlyVerdict: true,
       limits: { endsAtViolation: true },
     });

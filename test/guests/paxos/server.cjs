@@ -101,7 +101,8 @@ const acceptedFrom = (first) => [...accepted.values()].filter(({ slot }) => slot
 function lead() {
   role = 'leader';
   clearTimeout(timer);
-  const reported = (makes('proposes-own-value') ? promises.slice(0, 1) : promises).flatMap(({ entries }) => entries);
+  const heard = promises.filter(({ from }) => !makes(from === me ? 'ignores-own-acceptances' : 'proposes-own-value'));
+  const reported = heard.flatMap(({ entries }) => entries);
   reported.sort((one, other) => compare(one.ballot, other.ballot) * (makes('takes-lowest-ballot') ? -1 : 1));
   const found = new Map(reported.map(({ slot, value }) => [slot, value]));
   const last = Math.max(applied, ...found.keys());

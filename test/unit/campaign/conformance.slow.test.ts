@@ -21,7 +21,7 @@ import { countEpisodes, type RunOptions } from '../../../src/results/store/run-r
 import { joinSuites } from '../../../src/results/store/suite.js';
 import { describeSuite } from '../../../src/results/words/describe-suite.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
+import { ALL_CASES, CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
 import { casesIn, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
@@ -173,8 +173,8 @@ describe('a run of cases', () => {
   });
 
   it("gives way to a user's scenario of the same name", () => {
-    expect(casesNamed(FIRST.name, REFERENCES)).toEqual([FIRST]);
-    expect(casesNamed('conformance', REFERENCES)).toEqual(CONFORMANCE_CASES);
+    expect(casesNamed(FIRST.name, REFERENCES)).toEqual(ALL_CASES.filter(({ name }) => name === FIRST.name));
+    expect(casesNamed('conformance', REFERENCES)).toEqual(ALL_CASES);
     const own = defineScenario({ name: FIRST.name, steps: [kill()] });
     expect(casesNamed(FIRST.name, { ...REFERENCES, scenarios: new Map([[own.name, own]]) })).toEqual([]);
   });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DEFECTS } from '../../../spec/raft/defects.js';
 import { parseScripts, WITNESSES } from '../../../src/core/contracts/raft-steps.js';
-import { CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
+import { ALL_CASES, CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
 import { canMake, DESIGNS } from '../../bench/suite/designs.js';
 import { ONLY_HUNTED } from '../../bench/suite/reported.js';
 
@@ -34,7 +34,7 @@ it('the cases have distinct names, and three, four and five nodes', () => {
 });
 
 it('each way of each case ends its situation with a witness', () => {
-  const lacking = CONFORMANCE_CASES.filter(({ script }) =>
+  const lacking = ALL_CASES.filter(({ script }) =>
     parseScripts(script).some(({ steps }) => !(`${steps.at(-1)?.verb}` in WITNESSES)),
   );
   expect(lacking.map(({ name }) => name)).toEqual([]);
@@ -49,4 +49,12 @@ it("each mistake of the matrix's server is named by a case, on some design, or i
   );
   expect([...new Set(named), ...ONLY_HUNTED].sort()).toEqual([...new Set(planted)].sort());
   expect(CONFORMANCE_CASES.filter(({ mistakes }) => mistakes.length === 0)).toEqual([]);
+});
+
+it('each mistake of our Multi-Paxos is named by a case of Paxos, and each such case names one', () => {
+  const source = readFileSync(new URL('../../guests/paxos/server.cjs', import.meta.url), 'utf8');
+  const planted = source.match(/makes\(.*?\)/g)?.flatMap((call) => call.match(/(?<=')[a-z-]+(?=')/g) ?? []);
+  const named = ALL_CASES.filter(({ protocols }) => protocols?.includes('paxos')).map(({ mistakes }) => mistakes);
+  expect(new Set(named.flat())).toEqual(new Set(planted));
+  expect(named).not.toContainEqual([]);
 });

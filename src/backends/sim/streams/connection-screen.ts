@@ -1,11 +1,11 @@
-import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import type { Link } from '../../../core/ports/faults.js';
+import type { StepMessage } from '../../../core/ports/message-patterns.js';
 import { Lane, type MessageGate } from '../message-gate.js';
 import type { SocketHost } from './socket.js';
 
 /** Leads both directions of a connection between two nodes through the gate. */
 export class ConnectionScreen {
-  private readonly messages = new WeakMap<Uint8Array, readonly PartialMessage[]>();
+  private readonly messages = new WeakMap<Uint8Array, readonly StepMessage[]>();
   private first: Lane | undefined;
 
   constructor(private readonly gate: MessageGate) {}

@@ -1,15 +1,17 @@
+import type { FactMessage, QuorumProtocol } from '../../../core/contracts/quorum-facts.js';
 import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Link } from '../../../core/ports/faults.js';
-import { kindOf, lastIndexOf, type MessageKind } from '../../../core/ports/message-patterns.js';
+import { isCampaign, type MessageKind, NO_TERM, type StepMessage } from '../../../core/ports/message-patterns.js';
 import type { RaftWire } from '../../../core/ports/steering.js';
+import { EpochNumbers, ofFacts, ofRaft } from './step-messages.js';
 
 /** A message has left its sender, or has reached its receiver. */
 export interface WireEvent extends Link {
   readonly phase: 'sent' | 'delivered';
   readonly kind: MessageKind;
-  readonly message: PartialMessage;
+  readonly message: StepMessage;
 }
 
 /** What a node's messages have shown of it. It may have moved on since. */
@@ -35,23 +37,33 @@ export class NodeView {
   formerlyAcknowledged = 0;
   readonly matched = new Map<NodeId, number>();
 
+  announce(commit: number): void {
+    this.commitIndex = Math.max(this.commitIndex, commit);
+    this.knownCommit = Math.max(this.knownCommit, this.commitIndex);
+  }
+
   /** Raft §5.4.1 */
   isAsUpToDateAs(other: NodeView): boolean {
     return (this.lastTerm - other.lastTerm || this.lastIndex - other.lastIndex) >= 0;
   }
 }
 
-/** The nodes of one Raft group, as their messages show them. */
+/** The nodes of one group, as their messages show them. */
 export class ClusterView {
   /** The highest term in which a node has led. */
   ledTerm = 0;
   elections = 0;
   hasPreVotes = false;
+  /** Whether a node has accepted a single slot, and not a whole log. */
+  hasHoles = false;
   /** Whether a step has seen a node raise its term twice without any answer, which pre-votes would prevent. */
   raisesTermsAlone = false;
   /** The most entries in a message that ended before its sender's log did. 0 until a leader has divided its entries. */
   batchSize = 0;
   private readonly nodes = new Map<NodeId, NodeView>();
+
+  /** @param protocol absent for Raft */
+  constructor(readonly protocol?: QuorumProtocol) {}
 
   of(node: NodeId): NodeView {
     return getOrAdd(this.nodes, node, () => new NodeView());
@@ -68,32 +80,36 @@ export class ClusterView {
       // A node that hears from a leader may ignore a candidate, so only its answer shows that it has taken that term.
       const receiver = this.of(to);
       if (message.term > receiver.term) Object.assign(receiver, { term: message.term, role: 'follower' });
-      if (message.type === 'AppendEntries')
-        receiver.knownCommit = Math.max(receiver.knownCommit, message.leaderCommit ?? 0);
+      receiver.knownCommit = Math.max(receiver.knownCommit, message.commit ?? 0);
       if (message.term !== receiver.term || !kind.endsWith('Response')) return;
       const index = acknowledgedBy(message, receiver);
       if (index !== undefined) receiver.matched.set(from, Math.max(index, receiver.matched.get(from) ?? 0));
     }
   }
 
-  private sent(from: NodeId, to: NodeId, kind: MessageKind, message: PartialMessage): void {
+  private sent(from: NodeId, to: NodeId, kind: MessageKind, message: StepMessage): void {
     const sender = this.of(from);
-    const { term } = message;
-    if (message.type === 'RequestVote' && (message.preVote || term >= sender.term)) {
-      if (!message.preVote && sender.role === 'leader' && term === sender.term) return;
+    const { term, commit = 0 } = message;
+    const isPreVote = kind === 'PreVote';
+    this.hasHoles ||= message.hasHoles === true;
+    // Zab's elections have no epoch. A node shows its log in them only while it seeks a leader.
+    if (term === NO_TERM && message.lastIndex !== undefined) sender.role = 'candidate';
+    if (kind === 'Other') sender.announce(commit);
+    if (isCampaign(message) && (isPreVote || term >= sender.term)) {
+      if (!isPreVote && sender.role === 'leader' && term === sender.term) return;
       sender.role = 'candidate';
-      sender.isPreCandidate = message.preVote === true;
-      sender.lastIndex = message.lastLogIndex ?? sender.lastIndex;
-      sender.lastTerm = message.lastLogTerm ?? sender.lastTerm;
-      if (!message.preVote) Object.assign(sender, { term, vote: { term, candidate: from } });
+      sender.isPreCandidate = isPreVote;
+      sender.lastIndex = message.lastIndex ?? sender.lastIndex;
+      sender.lastTerm = message.lastTerm ?? sender.lastTerm;
+      if (!isPreVote) Object.assign(sender, { term, vote: { term, candidate: from } });
     }
-    this.hasPreVotes ||= kind === 'PreVote';
-    if (kind === 'PreVote' || kind === 'PreVoteResponse' || term < sender.term) return;
+    this.hasPreVotes ||= isPreVote;
+    if (isPreVote || kind === 'PreVoteResponse' || term < sender.term) return;
     if (term > sender.term) Object.assign(sender, { term, role: 'follower' });
-    if (message.type === 'RequestVoteResponse' && message.granted) sender.vote = { term, candidate: to };
-    if (message.type === 'AppendEntriesResponse' && to === this.leader && term === this.of(to).term) {
+    if (kind === 'RequestVoteResponse' && message.success) sender.vote = { term, candidate: to };
+    if (kind === 'AppendEntriesResponse' && to === this.leader && term === this.of(to).term) {
       sender.role = 'follower';
-      const [leader, index] = [this.of(to), lastIndexOf(message) ?? 0];
+      const [leader, index] = [this.of(to), message.index ?? 0];
       // An answer to a heartbeat may name any earlier index. Only an entry of the leader's term ends a longer log for sure.
       const isReplaced = index > leader.electedAt && sender.followedTerm < term;
       if (isReplaced) sender.followedTerm = term;
@@ -101,7 +117,7 @@ export class ClusterView {
       if (index >= leader.lastIndex) sender.lastTerm = leader.lastTerm;
       leader.acknowledged = Math.max(leader.acknowledged, index);
     }
-    if (message.type !== 'AppendEntries') return;
+    if (kind !== 'AppendEntries') return;
     if (sender.role !== 'leader') {
       Object.assign(sender, {
         role: 'leader',
@@ -111,26 +127,27 @@ export class ClusterView {
         formerlyAcknowledged: sender.acknowledged,
       });
       sender.matched.clear();
+      // In the other protocols, a new leader takes its log from the promises.
+      if (this.protocol) sender.lastIndex = 0;
       this.elections++;
     }
     this.ledTerm = Math.max(this.ledTerm, term);
-    const end = lastIndexOf(message) ?? 0;
-    if (end < sender.lastIndex) this.batchSize = Math.max(this.batchSize, end - (message.prevLogIndex ?? 0));
+    const end = message.index ?? 0;
+    if (end < sender.lastIndex) this.batchSize = Math.max(this.batchSize, end - (message.previous ?? 0));
     sender.lastIndex = Math.max(sender.lastIndex, end);
     if (sender.lastIndex > sender.electedAt) sender.lastTerm = term;
-    sender.commitIndex = Math.max(sender.commitIndex, message.leaderCommit ?? 0);
-    sender.knownCommit = Math.max(sender.knownCommit, sender.commitIndex);
+    sender.announce(commit);
   }
 }
 
 /** An acknowledgement that names no index stands for all that the leader has sent. */
-function acknowledgedBy(message: PartialMessage, leader: NodeView): number | undefined {
-  const isBare = message.type === 'AppendEntriesResponse' && message.success !== false;
-  return lastIndexOf(message) ?? (isBare ? leader.lastIndex : undefined);
+function acknowledgedBy(message: StepMessage, leader: NodeView): number | undefined {
+  const isBare = message.kind === 'AppendEntriesResponse' && message.success !== false;
+  return message.index ?? (isBare ? leader.lastIndex : undefined);
 }
 
 /**
- * Follows the Raft group that serves the clients. Servers with several groups also keep their own data in one, and the
+ * Follows the group that serves the clients. Servers with several groups also keep their own data in one, and the
  * messages of such a group always pass.
  */
 export class GroupWire implements RaftWire {
@@ -140,10 +157,13 @@ export class GroupWire implements RaftWire {
   /** How many entries the messages of all groups have carried, each as often as it was sent. */
   entriesSent = 0;
   private readonly views = new Map<string | undefined, ClusterView>();
-  private readonly groupOf = new WeakMap<PartialMessage, string | undefined>();
-  private noted: PartialMessage[] = [];
+  private readonly groupOf = new WeakMap<StepMessage, string | undefined>();
+  private noted: StepMessage[] = [];
   private group: string | undefined;
   private lastWithEntries: string | undefined;
+  private readonly epochs = new EpochNumbers();
+
+  constructor(private readonly protocol?: QuorumProtocol) {}
 
   get view(): ClusterView {
     return this.viewOf(this.group);
@@ -155,27 +175,36 @@ export class GroupWire implements RaftWire {
   }
 
   note(message: PartialMessage, group?: string): void {
-    const entries = (message.type === 'AppendEntries' && (message.entryCount ?? message.entries?.length)) || 0;
+    this.add(ofRaft(message), group);
+  }
+
+  noteFacts(message: FactMessage): void {
+    const { epoch, instance } = message.facts ?? {};
+    this.add(ofFacts(message, this.epochs), instance?.toString() ?? (epoch === undefined ? this.group : undefined));
+  }
+
+  private add(message: StepMessage, group: string | undefined): void {
+    const { entries = 0 } = message;
     if (entries > 0) this.lastWithEntries = group;
     this.entriesSent += entries;
     this.groupOf.set(message, group);
     this.noted.push(message);
   }
 
-  written(link: Link): readonly PartialMessage[] {
+  written(link: Link): readonly StepMessage[] {
     const { noted } = this;
     this.noted = [];
     for (const message of noted) this.observe('sent', link, message);
     return noted.filter((message) => this.groupOf.get(message) === this.group);
   }
 
-  delivered(link: Link, message: PartialMessage): void {
+  delivered(link: Link, message: StepMessage): void {
     this.observe('delivered', link, message);
   }
 
-  private observe(phase: WireEvent['phase'], { from, to }: Link, message: PartialMessage): void {
+  private observe(phase: WireEvent['phase'], { from, to }: Link, message: StepMessage): void {
     const group = this.groupOf.get(message);
-    const event = { phase, from, to, kind: kindOf(message), message };
+    const event = { phase, from, to, kind: message.kind, message };
     this.viewOf(group).observe(event);
     if (group !== this.group) return;
     this.recorded?.push(event);
@@ -183,6 +212,6 @@ export class GroupWire implements RaftWire {
   }
 
   private viewOf(group: string | undefined): ClusterView {
-    return getOrAdd(this.views, group, () => new ClusterView());
+    return getOrAdd(this.views, group, () => new ClusterView(this.protocol));
   }
 }

@@ -60,7 +60,10 @@ export function addPeerMessages(run: RunContext): void {
   const reader = given.facts
     ? new FactReader(given, {
         ...shared,
-        onMessage: (message) => hooks.emit('onPeerMessage', message.sentUs, message, message),
+        onMessage(message) {
+          run.raftWire?.noteFacts(message);
+          hooks.emit('onPeerMessage', message.sentUs, message, message);
+        },
       })
     : new PeerReader({
         ...shared,

@@ -1,5 +1,6 @@
 import { majority, type NodeId } from '../../../core/kernel/ids.js';
-import { fits, type MessagePattern } from '../../../core/ports/message-patterns.js';
+import { allLinks } from '../../../core/ports/faults.js';
+import { fits, isCampaign, type MessagePattern } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
 import { type Actor, electionUs, linger, REACTION_US, type StepTable } from './actor.js';
 import { between, MissingFeature, type Opening, Stall, stallOf } from './stage.js';
@@ -27,7 +28,7 @@ function campaignCounter(nodes: readonly NodeId[]): (event: WireEvent | undefine
   const firstPeer = new Map<string, NodeId>();
   let count = 0;
   return (event) => {
-    if (event?.phase !== 'sent' || event.message.type !== 'RequestVote' || !nodes.includes(event.from)) return count;
+    if (event?.phase !== 'sent' || !isCampaign(event) || !nodes.includes(event.from)) return count;
     const key = `${event.from} ${event.kind} ${event.message.term}`;
     // The pre-votes of many campaigns have one term.
     if (!firstPeer.has(key) || (event.kind === 'PreVote' && firstPeer.get(key) === event.to)) count++;
@@ -70,6 +71,13 @@ async function canvass(
     const before = campaigns(undefined);
     const isRoundOver = (event: WireEvent | undefined): boolean => {
       isDone ||= event !== undefined && goal(event);
+      if (
+        stage.view.protocol === 'zab' &&
+        event?.kind === 'RequestVote' &&
+        voters.includes(event.from) &&
+        event.message.term > own.term
+      )
+        throw new Stall(`${event.from} has won the election`);
       return isDone || campaigns(event) > before;
     };
     await stage.until({ openings, goal: isRoundOver, missed });
@@ -78,6 +86,8 @@ async function canvass(
       throw new Stall(`${candidate} and its voters campaigned ${before} times in vain`);
     const rivals = voters.filter((voter) => processes.isFree(voter) && stage.view.of(voter).term >= own.term);
     const isDue = before >= pausedAt + TIMEOUTS.beforePause && own.role !== 'leader' && !stage.view.hasPreVotes;
+    // Only Raft's and Paxos's candidates raise their terms alone.
+    if ((stage.view.protocol ?? 'paxos') !== 'paxos') continue;
     if (!isDue || rivals.length === 0 || !processes.faults.kinds.includes('pause')) continue;
     const paused = voters.filter((voter) => processes.isFree(voter));
     for (const voter of paused) await processes.stop(voter, 'pause');
@@ -147,12 +157,7 @@ function unlessRefused(actor: Actor, candidate: NodeId, voters: readonly NodeId[
   let refusals = 0;
   return (event) => {
     if (goal(event)) return true;
-    if (
-      refusals >= MOST_REFUSALS &&
-      event.from === candidate &&
-      event.message.type === 'RequestVote' &&
-      event.phase === 'sent'
-    )
+    if (refusals >= MOST_REFUSALS && event.from === candidate && isCampaign(event) && event.phase === 'sent')
       throw new Stall(`${candidate} is refused`);
     if (!isAnswered(event)) return false;
     refusals++;
@@ -167,12 +172,22 @@ async function elect(actor: Actor, node: NodeId, voters: readonly NodeId[]): Pro
   if (!leads()) await canvass(actor, node, voters, unlessRefused(actor, node, voters, leads));
 }
 
+/** Lets all messages pass among some nodes. */
+function among(nodes: readonly NodeId[]): () => Opening[] {
+  return () => allLinks(nodes).map((link) => ({ ...link, passes: [{}] }));
+}
+
 /** Ends early if the candidate leads: it may have had enough votes before the last answer. */
 async function ask(actor: Actor, candidate: NodeId, voters: readonly NodeId[]): Promise<void> {
   const { view } = actor.stage;
   const [isAnswered, elections] = [verdicts(actor, candidate, voters), view.elections];
   const leads = () => view.elections > elections && view.of(candidate).role === 'leader';
-  await canvass(actor, candidate, voters, (event) => isAnswered(event) || leads());
+  const { clock, nodes } = actor.stage.context;
+  // Where an election comes before the promises, too few nodes never get as far as a request.
+  const areFew = view.protocol && voters.length + 1 < majority(nodes.length);
+  const untilUs = areFew ? clock.nowUs() + 3 * electionUs(actor) : Infinity;
+  const hasWaited: Goal = ({ phase, to }) => clock.nowUs() > untilUs && phase === 'delivered' && to === candidate;
+  await canvass(actor, candidate, voters, (event) => isAnswered(event) || leads() || hasWaited(event));
   await linger(actor, leads);
 }
 
@@ -261,6 +276,31 @@ export const ELECTION_STEPS = {
 
   elect: (actor, [node, ...voters]) => elect(actor, node, voters),
 
+  async electAny(actor, nodes) {
+    const { view } = actor.stage;
+    const { ledTerm } = view;
+    // Zab elects the node with the best log, and a failure detector may insist on its choice.
+    if (view.protocol !== 'zab' && !(await stallOf(() => elect(actor, nodes[0], nodes.slice(1))))) return;
+    const goal = () => view.ledTerm > ledTerm && nodes.includes(view.leader ?? '');
+    await actor.stage.until({ openings: among(nodes), goal, missed: 'neither was elected' });
+  },
+
+  async electUntil({ stage }, [node, voter], { message: type, phase }) {
+    const { term } = stage.view.of(voter);
+    const goal = (event: WireEvent | undefined): boolean => {
+      if (
+        !event ||
+        event.message.term <= term ||
+        ![event.from, event.to].every((each) => each === node || each === voter)
+      )
+        return false;
+      if (event.kind === 'RequestVote' && event.from === voter && stage.view.protocol === 'zab')
+        throw new Stall(`${voter} has won the election`);
+      return event.phase === phase && event.message.type === type;
+    };
+    await stage.until({ openings: among([node, voter]), goal, missed: `no ${type} was ${phase}` });
+  },
+
   async electWithShorterLog(actor, [node, ...voters]) {
     await elect(actor, node, voters);
     const { electedAt, formerlyAcknowledged } = actor.stage.view.of(node);
@@ -272,7 +312,7 @@ export const ELECTION_STEPS = {
   async askAtOnce({ stage, timeoutUs = 0 }, [node, voter]) {
     await stage.until({
       openings: () => between(node, [voter], [REQUEST], [VOTE, PRE_VOTE_ANSWER]),
-      goal: (event) => event?.phase === 'delivered' && event.from === node && event.message.type === 'RequestVote',
+      goal: (event) => event?.phase === 'delivered' && event.from === node && isCampaign(event),
       missed: `no request of ${node} reached ${voter}`,
       withinUs: Math.max(2 * REACTION_US, Math.round(timeoutUs / 2)),
     });
@@ -329,13 +369,8 @@ export const ELECTION_STEPS = {
     let isAsked = false;
     const goal = (event: WireEvent | undefined): boolean => {
       const isOwn = event?.from === node && event.to === voter && event.phase === 'delivered';
-      if (
-        isOwn &&
-        event.message.type === 'RequestVote' &&
-        event.kind === 'RequestVote' &&
-        event.message.term === term
-      ) {
-        if ((event.message.lastLogIndex ?? Infinity) < voters.lastIndex)
+      if (isOwn && event.kind === 'RequestVote' && event.message.term === term) {
+        if ((event.message.lastIndex ?? Infinity) < voters.lastIndex)
           throw new Stall(`the log of ${voter} is ahead, which refuses the vote by itself`, 'surely');
         isAsked = true;
       }

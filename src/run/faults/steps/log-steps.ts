@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { fits, lastIndexOf, type MessagePattern } from '../../../core/ports/message-patterns.js';
+import { fits, type MessagePattern } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
 import { type Actor, electionUs, linger, REACTION_US, type StepTable } from './actor.js';
 import { ANSWER, Replication } from './replication.js';
@@ -50,6 +50,8 @@ async function commit(
 ): Promise<void> {
   const replication = new Replication(actor, node, followers);
   const { stage } = actor;
+  // Zab's leader serves no client before it has synchronized a quorum.
+  if (stage.view.protocol === 'zab') await replication.untilReplicated();
   for (let [left, refusals] = [count, 0]; left > 0; ) {
     // A new leader may refuse updates until it has committed an entry of its term.
     if (refusals > 0) await replication.until((event) => replication.isSending(event), `${node} sent nothing`);
@@ -82,7 +84,7 @@ async function offerLog(actor: Actor, node: NodeId, follower: NodeId): Promise<b
   const sentTo = new Map<NodeId, number>();
   let hasArrived = false;
   const goal = (event?: WireEvent): boolean => {
-    if (event?.phase === 'delivered' && event.from === node) hasArrived ||= (lastIndexOf(event.message) ?? 0) >= target;
+    if (event?.phase === 'delivered' && event.from === node) hasArrived ||= (event.message.index ?? 0) >= target;
     // The messages to the others show how many heartbeats have passed.
     if (replication.isSending(event) && event.to !== follower) sentTo.set(event.to, (sentTo.get(event.to) ?? 0) + 1);
     return replication.hasReached(target) || Math.max(0, ...sentTo.values()) >= OFFERED_HEARTBEATS;
@@ -120,7 +122,7 @@ export const LOG_STEPS = {
     const goal = (event?: WireEvent): boolean => {
       if (!replication.isSending(event) || event.to !== follower)
         return replication.hasReached(Math.min(wanted, electedAt));
-      const end = lastIndexOf(event.message) ?? 0;
+      const end = event.message.index ?? 0;
       const known = actor.stage.view.of(follower).lastIndex;
       const wouldFit = end > known && !fits(event.message, [{ minPrevious: known + 1 }]);
       isUnderWay ||= wouldFit && end <= electedAt;
@@ -136,6 +138,20 @@ export const LOG_STEPS = {
     await replication.until(goal, `${node} got no acknowledgement of its old entries`, openings);
     if (actor.stage.view.of(follower).followedTerm === term)
       throw new Stall(`${follower} has acknowledged an entry of this term too`);
+  },
+
+  async leaveHole(actor, [node, follower]) {
+    if (!actor.stage.view.hasHoles) throw new MissingFeature('the server accepts only whole logs');
+    const replication = new Replication(actor, node, [follower]);
+    const { term, target } = replication;
+    const openings = between(node, [follower], [{ term, minIndex: target + 2 }], [ANSWER]);
+    // The first entry is lost with its connection, and so may be the next.
+    for (let left = MOST_UNFIT; !replication.hasReached(target + 2); left--) {
+      if (left < 0) throw new Stall(`${follower} has acknowledged no entry behind the hole`);
+      await actor.stage.steer(openings);
+      void replication.write(1);
+      await linger(actor, () => replication.hasReached(target + 2), openings);
+    }
   },
 
   async overwrite(actor, [node, follower]) {
@@ -259,7 +275,7 @@ export const LOG_STEPS = {
     const goal = (event?: WireEvent) =>
       event?.phase === 'delivered' &&
       event.from === follower &&
-      event.message.type === ANSWER.kind &&
+      event.kind === ANSWER.kind &&
       event.message.success === false &&
       event.message.term === replication.term;
     // A heartbeat may have to wake the leader's replication.

@@ -108,8 +108,15 @@ export class ScriptPlayer {
     for (let way = ways.shift(); way && stalls.length < RETRIES + all.length; way = ways.shift()) {
       const { script } = way;
       const sentBefore = wire.entriesSent;
-      const { recurs, ...outcome } = await this.attempt(faults, random, (actor, cast) =>
-        this.follow(script, actor, cast),
+      // Elections by a failure detector tend to pick the highest id.
+      const candidate = script.steps.find(({ verb }) => /^(elect|ask)/.test(verb))?.roles[0];
+      const favourite = wire.view.protocol && stalls.length < all.length ? candidate : undefined;
+      // The scripts fit other protocols less closely than Raft, so a stall there is seldom bad luck.
+      const { recurs = wire.view.protocol && 'likely', ...outcome } = await this.attempt(
+        faults,
+        random,
+        (actor, cast) => this.follow(script, actor, cast),
+        favourite,
       );
       const wrong = stalls.find(({ departure }) => departure);
       if (outcome.step === undefined || this.isStuck || this.context.signal.aborted) return wrong ?? outcome;
@@ -121,7 +128,9 @@ export class ScriptPlayer {
       if (mayPass && !isCostly) ways.push({ script, isInDoubt: way.isInDoubt || recurs === 'likely' });
       // Once each way has had a turn, those that may pass come first.
       if (stalls.length >= all.length) ways.sort((left, right) => Number(left.isInDoubt) - Number(right.isInDoubt));
-      if (stalls.length % Math.max(1, ways.length) === 0) this.stage.isLossy = !this.stage.isLossy;
+      // Zab's leader steps down as soon as its connections are reset.
+      if (stalls.length % Math.max(1, ways.length) === 0 && wire.view.protocol !== 'zab')
+        this.stage.isLossy = !this.stage.isLossy;
     }
     const stalled =
       stalls.find(({ departure }) => departure) ?? stalls.findLast(({ result }) => result === 'not-reached');
@@ -129,17 +138,19 @@ export class ScriptPlayer {
     return stalled ?? ruledOut ?? { result: 'not-reached', reason: 'this cluster cannot have its faults' };
   }
 
+  /** @param favourite the role that gets the follower with the highest id */
   private async attempt(
     faults: ScriptFaults,
     random: Random,
-    act: (actor: Actor, cast: readonly NodeId[]) => Promise<Outcome>,
+    act: (actor: Actor, cast: NodeId[]) => Promise<Outcome>,
+    favourite?: number,
   ): Promise<Outcome> {
     const { stage, context } = this;
     const operations = new StepOperations(context);
     const leader = await this.settle(operations, usFromMs(context.recoveryMs));
     if (leader === undefined)
       return stage.view.ledTerm === 0
-        ? { result: 'not-reached', reason: 'Assay has read no message of a Raft leader', noMessages: true }
+        ? { result: 'not-reached', reason: 'Assay has read no message of a leader', noMessages: true }
         : { result: 'not-reached', reason: 'the messages showed no leader whose entries all nodes had acknowledged' };
     const processes = new Processes(stage, faults, context.system);
     const commonIndex = stage.view.of(leader).lastIndex;
@@ -162,16 +173,18 @@ export class ScriptPlayer {
     };
     const [played, before] = [this.played.at(-1) as PlayedScript, stage.view.elections];
     played.attempts.push([]);
-    const outcome = await act(actor, [leader, ...random.shuffle(context.nodes.filter((node) => node !== leader))]);
+    const others = context.nodes.filter((node) => node !== leader);
+    const highest = favourite ? others.splice(-1) : [];
+    const outcome = await act(actor, [leader, ...random.shuffle(others)].toSpliced(favourite ?? 0, 0, ...highest));
     played.elections += stage.view.elections - before;
     context.wire.recorded = undefined;
     await processes.restoreAll();
-    const next = await this.untilInStep(context.patienceUs);
+    const next = await this.untilInStep(context.patienceUs, undefined, !stage.view.protocol);
     if (next !== undefined) await operations.read(next);
     return outcome;
   }
 
-  private async follow(script: Script, actor: Actor, cast: readonly NodeId[]): Promise<Outcome> {
+  private async follow(script: Script, actor: Actor, cast: NodeId[]): Promise<Outcome> {
     const { steps, decisive, harm, skipsStalls } = script;
     const varied = new DecisiveStep(this.context, this.played.at(-1) as PlayedScript, script, actor, cast);
     const stalls: Outcome[] = [];
@@ -190,7 +203,7 @@ export class ScriptPlayer {
     return stalls.find(({ departure }) => departure) || (!hasPassed && stalls[0]) || { result: 'passed' };
   }
 
-  private async byLot(actor: Actor, cast: readonly NodeId[], random: Random): Promise<Outcome> {
+  private async byLot(actor: Actor, cast: NodeId[], random: Random): Promise<Outcome> {
     const { stage } = actor;
     stage.isLossy = false;
     // Whatever happens here is a step, so that a script of the played steps repeats it.
@@ -203,7 +216,7 @@ export class ScriptPlayer {
     return { result: 'passed' };
   }
 
-  private async stallIn(step: RaftStep, actor: Actor, cast: readonly NodeId[]): Promise<Stall | undefined> {
+  private async stallIn(step: RaftStep, actor: Actor, cast: NodeId[]): Promise<Stall | undefined> {
     const played: PlayedStep = { text: step.text, timeUs: this.context.clock.nowUs() };
     this.played.at(-1)?.attempts.at(-1)?.push(played);
     const stall = await stallOf(() => playStep(actor, step, cast));
@@ -230,14 +243,14 @@ export class ScriptPlayer {
     return undefined;
   }
 
-  /** Waits for a leader whose whole log all other nodes have acknowledged. */
-  private async untilInStep(withinUs: Micros, without?: NodeId): Promise<NodeId | undefined> {
+  /** Waits for a leader whose whole log all other nodes have acknowledged, or only for one whose term they are in. */
+  private async untilInStep(withinUs: Micros, without?: NodeId, needsLog = true): Promise<NodeId | undefined> {
     const { stage, context } = this;
     const inStep = (): NodeId | undefined => {
       const { leader } = stage.view;
       const own = stage.view.of(leader ?? '');
       const follows = (node: NodeId) =>
-        stage.view.of(node).term === own.term && (own.matched.get(node) ?? -1) >= own.lastIndex;
+        stage.view.of(node).term === own.term && (!needsLog || (own.matched.get(node) ?? -1) >= own.lastIndex);
       return context.nodes.every((node) => node === leader || node === without || follows(node)) ? leader : undefined;
     };
     // The messages that have waited may still depose the leader.

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { NO_TERM } from '../../../core/ports/message-patterns.js';
 import type { NodeView, WireEvent } from '../../context/trackers/cluster-view.js';
 import type { Actor } from './actor.js';
 import { between, type Opening, Stall } from './stage.js';
@@ -65,8 +66,13 @@ export class Replication {
     return this.until(() => this.hasReached(this.target), `${this.node} got no acknowledgement of its whole log`);
   }
 
+  /** A heartbeat may name no epoch. */
   isSending(event: WireEvent | undefined): event is WireEvent {
-    return event?.phase === 'sent' && event.from === this.node && event.kind === 'AppendEntries';
+    return (
+      event?.phase === 'sent' &&
+      event.from === this.node &&
+      (event.kind === 'AppendEntries' || event.message.term === NO_TERM)
+    );
   }
 
   private requireLeader(): void {

@@ -105,12 +105,16 @@ function withNames(text: string, cast: readonly NodeId[]): string {
 }
 
 /**
- * @param cast the node of each role
+ * @param cast the node of each role, which an election may exchange
  * @throws Stall
  */
-export async function playStep(actor: Actor, step: RaftStep, cast: readonly NodeId[]): Promise<void> {
+export async function playStep(actor: Actor, step: RaftStep, cast: NodeId[]): Promise<void> {
   actor.stage.step = withNames(step.text, cast);
   // Nothing must pass between two steps, not even while a node crashes.
   if (['pause', 'resume', 'crash', 'losePower', 'restart'].includes(step.verb)) await actor.stage.steer([]);
   await STEPS[step.verb](actor, step.roles.map((role) => cast[role]) as unknown as Cast, step);
+  if (step.verb !== 'electAny') return;
+  const [first = 0, second = 0] = step.roles;
+  if (actor.stage.view.leader === cast[second])
+    [cast[first], cast[second]] = [cast[second] as NodeId, cast[first] as NodeId];
 }

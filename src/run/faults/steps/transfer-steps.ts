@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { isCampaign } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
 import { type Actor, electionUs, REACTION_US, type StepTable } from './actor.js';
 import { Replication } from './replication.js';
@@ -7,8 +8,8 @@ import { Stall } from './stage.js';
 /** Some servers give it no term. */
 const TIMEOUT_NOW = { kind: 'TimeoutNow' } as const;
 
-function isCampaign(event: WireEvent | undefined, node: NodeId): boolean {
-  return event?.phase === 'sent' && event.from === node && event.message.type === 'RequestVote';
+function campaigns(event: WireEvent | undefined, node: NodeId): boolean {
+  return event?.phase === 'sent' && event.from === node && isCampaign(event);
 }
 
 /** Asks for a transfer, and lets the leader bring the log of its heir up to date. */
@@ -23,7 +24,7 @@ async function handOver(actor: Actor, node: NodeId, heir: NodeId, goal: (event?:
 }
 
 export const TRANSFER_STEPS = {
-  transfer: (actor, [node, heir]) => handOver(actor, node, heir, (event) => isCampaign(event, heir)),
+  transfer: (actor, [node, heir]) => handOver(actor, node, heir, (event) => campaigns(event, heir)),
 
   async tryTransfer(actor, [node, heir]) {
     const { stage, transferred = Promise.resolve() } = actor;
@@ -39,7 +40,7 @@ export const TRANSFER_STEPS = {
   async holdTransfer(actor, [from, to]) {
     actor.stage.held.push({ from, to, pattern: TIMEOUT_NOW });
     await handOver(actor, from, to, (event) => {
-      if (isCampaign(event, to))
+      if (campaigns(event, to))
         throw new Stall('Assay cannot see the message that hands the leadership over', 'likely');
       return event?.phase === 'sent' && event.from === from && event.kind === TIMEOUT_NOW.kind;
     });

@@ -1,6 +1,6 @@
 import type { WITNESSES } from '../../../core/contracts/raft-steps.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { lastIndexOf } from '../../../core/ports/message-patterns.js';
+import { isCampaign, NO_TERM } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
 import { type Actor, type Decision, electionUs, linger, type StepTable } from './actor.js';
 import { mayBeSnapshot } from './snapshot-steps.js';
@@ -41,20 +41,22 @@ async function untilShown(actor: Actor, node: NodeId): Promise<void> {
 /** Each throws a `Stall` if the node did not stand before its decision, and a `WrongDecision` if it decided wrongly. */
 export const WITNESS_STEPS = {
   async hasRefused(actor, [voter, candidate]) {
-    const isVote = ({ kind, message }: WireEvent) =>
-      kind === 'RequestVoteResponse' && 'granted' in message && message.granted !== false;
+    const isVote = ({ kind, message }: WireEvent) => kind === 'RequestVoteResponse' && message.granted;
     if (messagesOf(actor, voter, 'sent', candidate).some(isVote))
       throw new WrongDecision(`${voter} has voted for ${candidate}`);
-    if (!messagesOf(actor, voter, 'delivered', candidate).some(({ message }) => message.type === 'RequestVote'))
+    if (!messagesOf(actor, voter, 'delivered', candidate).some(isCampaign))
       throw new Stall(`no request of ${candidate} has reached ${voter}`);
   },
 
   async hasRejected(actor, [node, leader]) {
     const { term } = actor.stage.view.of(node);
-    const isOld = ({ kind, message }: WireEvent) => !/Vote|Response/.test(kind) && message.term < term;
+    // In the other protocols, a leader may ask for a promise on each new connection.
+    const unfit = actor.stage.view.protocol ? /Response/ : /Vote|Response/;
+    const isOld = ({ kind, message }: WireEvent) =>
+      !unfit.test(kind) && message.term < term && message.term !== NO_TERM;
     // Some servers tell a deposed leader their term by a success without entries.
     const isSuccess = ({ message }: WireEvent) =>
-      message.type === 'AppendEntriesResponse' && message.success === true && message.matchIndex !== 0;
+      message.kind === 'AppendEntriesResponse' && message.success === true && message.index !== 0;
     if (!messagesOf(actor, node, 'delivered', leader).some(isOld))
       throw new Stall(`no request of an earlier term has reached ${node}`);
     const obedient = messagesOf(actor, node, 'sent', leader).find(isSuccess);
@@ -111,7 +113,7 @@ export const WITNESS_STEPS = {
 
   async hasAcknowledgedNothing(actor, [node]) {
     const { lastIndex } = actor.decision.before(node);
-    const isNew = ({ message }: WireEvent) => (lastIndexOf(message) ?? 0) > lastIndex;
+    const isNew = ({ message }: WireEvent) => (message.index ?? 0) > lastIndex;
     if (messagesOf(actor, node, 'sent').some(isNew))
       throw new WrongDecision(`${node} has acknowledged more than it had`);
     if (!messagesOf(actor, node, 'delivered').some((event) => isNew(event) || event.kind === 'Other'))
@@ -131,7 +133,9 @@ export const WITNESS_STEPS = {
   async hasAnswered({ stage, operations }, [node]) {
     const answers = operations.latestReads;
     await stage.watch({ goal: () => false, or: answers, missed: `${node} did not answer` });
-    if (!(await answers).every((answer) => answer?.type === 'ok' && (answer.node ?? node) === node))
+    const served = (await answers).map((answer) => answer?.type === 'ok' && (answer.node ?? node) === node);
+    // ZooKeeper closes its clients' connections at each election, so a client's next read may fail.
+    if (stage.view.protocol === 'zab' ? !served.includes(true) : served.includes(false))
       throw new Stall(`${node} has not served the read`);
   },
 

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import { Lane, MessageGate } from '../../../../src/backends/sim/message-gate.js';
-import type { PartialMessage } from '../../../../src/core/history/raft/schema.js';
 import type { SteeredLink } from '../../../../src/core/ports/faults.js';
+import type { StepMessage } from '../../../../src/core/ports/message-patterns.js';
 
 const LINK = { from: 'n1', to: 'n2' };
-const VOTE = { type: 'RequestVoteResponse', term: 1, granted: true } as const;
-const HEARTBEAT = { type: 'AppendEntries', term: 2 } as const;
+const VOTE = { kind: 'RequestVoteResponse', term: 1, granted: true } as const;
+const HEARTBEAT = { kind: 'AppendEntries', term: 2 } as const;
 
 function connection() {
   const seen: string[] = [];
   const wire = { note: () => {}, written: () => [], delivered: () => {} };
   const gate = new MessageGate({ nowUs: 0, at: (_, event) => event.happen() }, wire);
   const lane = new Lane(LINK, () => seen.push('reset'));
-  const write = (...messages: PartialMessage[]) =>
-    gate.arrive(lane, messages, () => seen.push(messages[0]?.type ?? 'other bytes'));
+  const write = (...messages: StepMessage[]) =>
+    gate.arrive(lane, messages, () => seen.push(messages[0]?.kind ?? 'other bytes'));
   const step = (rules: Partial<SteeredLink>) => gate.inject({ kind: 'cut', step: '', links: [{ ...LINK, ...rules }] });
   return { seen, write, step };
 }

@@ -1,0 +1,184 @@
+// The cases of Paxos, Zab and Viewstamped Replication. Most are Raft's, under the rules of `spec/quorum`.
+import { type CaseDefinition, serves, UNANNOUNCED } from './case.js';
+
+type Own = Pick<CaseDefinition, 'rule' | 'properties'> & Partial<CaseDefinition>;
+
+/** Each epoch of Zab has connections of its own, so no message arrives in a later one. */
+const NOT_ZAB = ['paxos', 'vsr'] as const;
+
+/** A leader's next update must not take the place of a chosen one. */
+function takesOver(node: string, voter: string): string {
+  return `${node} or ${voter} is elected; ${serves(node, voter).replace(/^.*?;/, '')}`;
+}
+
+function row(property: CaseDefinition['properties'][number], mistakes: string, rule: string, more?: Partial<Own>): Own {
+  return { rule, properties: [property], mistakes: mistakes.match(/\S+/g) ?? [], ...more };
+}
+
+/** S2 is the only node beside S1 that has accepted the update, and does not know that it is chosen. */
+const keptBy = (node: string, crash: string) => ({ script: `${UNANNOUNCED}; ${crash}; ${takesOver('S3', node)}` });
+
+/** S3 has promised S2, and accepted nothing from it, when an entry of S1 reaches it. */
+const promisedBefore = (crash: string) => ({
+  protocols: NOT_ZAB,
+  script: `S1 pauses; S2 is elected by S3!; ${crash}; S1 resumes; write 1 at S1; S1 offers its log to S3; S3 has rejected S1
+           then; S1 commits 1 with S3; S2 commits 1 with S3; read at S2 with S3`,
+});
+
+const LATE_ENTRY = row('PromiseKept', 'accepts-old-ballots', 'A node accepts no proposal of an earlier epoch.', {
+  protocols: NOT_ZAB,
+});
+
+/** By name. Without a script, a case has that of Raft's case. */
+const CASES: Readonly<Record<string, Own>> = {
+  'deposed-leader': LATE_ENTRY,
+  'late-entries-at-follower': LATE_ENTRY,
+  'late-entries-at-leader': LATE_ENTRY,
+  'term-after-crash': row(
+    'PromiseKept',
+    'forgets-promise',
+    'A promise survives a crash.',
+    promisedBefore('S3 restarts'),
+  ),
+  'vote-after-power-failure': row(
+    'PromiseKept',
+    'promise-unsynced',
+    'A promise is on disk before it is sent.',
+    promisedBefore('S3 loses power; S3 restarts'),
+  ),
+  'entry-after-crash': row(
+    'PromiseComplete',
+    'forgets-acceptance',
+    'An acceptance survives a crash.',
+    keptBy('S2', 'S2 restarts!'),
+  ),
+  'entry-after-power-failure': row(
+    'PromiseComplete',
+    'acceptance-unsynced',
+    'A value is on disk before it is accepted.',
+    keptBy('S2', 'S2 loses power!; S2 restarts'),
+  ),
+  'entry-of-leader-after-crash': row(
+    'ChosenKept',
+    'forgets-acceptance',
+    "A leader's own acceptance survives a crash.",
+    keptBy('S1', 'S1 restarts!'),
+  ),
+  'entry-during-sync': row(
+    'PromiseComplete',
+    'acceptance-unsynced',
+    'A node accepts no value that it is still syncing.',
+  ),
+  'shorter-log': row(
+    'ChosenKept',
+    'proposes-own-value',
+    'A new leader gets a chosen value that it lacks.',
+    keptBy('S2', ''),
+  ),
+  'new-leader-keeps-entries': row(
+    'ChosenKept',
+    'ignores-own-acceptances',
+    'A new leader keeps what only it has accepted.',
+  ),
+  'longer-older-log': row('ChosenKept', 'takes-lowest-ballot', 'A new leader takes the value of the latest epoch.', {
+    script: `write 3 at S1; S2 or S3 is elected; S2 commits 1 with S3; write 1 at S2; S2 replicates to S3; the clients give up!
+             ${takesOver('S1', 'S3')}`,
+  }),
+  'commit-alone': row('CommitQuorum', 'commits-alone', 'A leader commits nothing that only it has accepted.'),
+  'commit-by-half': row(
+    'CommitQuorum',
+    'half-is-enough',
+    'What two of four nodes commit, the other two cannot replace.',
+  ),
+  'commit-by-minority': row('CommitQuorum', 'counts-acceptances-twice', 'Two of five nodes commit nothing.'),
+  'late-acknowledgement-at-leader': row(
+    'CommitQuorum',
+    'counts-old-acceptances',
+    'A leader counts no acceptance of an earlier epoch.',
+    {
+      protocols: NOT_ZAB,
+      script: `write 1 at S1; hold the acknowledgement from S2 to S1; S3 is elected by S4 and S5 and S1
+             S1 is elected by S4 and S5; release!; S1 replicates to S4; S1 has committed nothing`,
+    },
+  ),
+  'minority-of-the-votes': row('ElectionQuorum', 'counts-promises-twice', 'Two of five nodes elect no leader.'),
+  'late-vote-at-candidate': row(
+    'ElectionQuorum',
+    'counts-old-promises',
+    'A node counts no promise for an earlier epoch.',
+    { protocols: NOT_ZAB },
+  ),
+  'read-at-follower': row(
+    'Linearizability',
+    'follower-reads-locally',
+    'A follower answers no read from a state that is behind.',
+  ),
+  'read-at-deposed-leader': row(
+    'Linearizability',
+    'reads-locally',
+    'A leader confirms that it still leads before it answers a read.',
+    {
+      script: `S1 pauses; S2 or S3 is elected; S2 commits 1 with S3; read at S1; S1 resumes!; read at S1; S1 was behind`,
+    },
+  ),
+  'read-with-minority': row('Linearizability', 'reads-locally', 'Two of five nodes do not confirm a read.'),
+  hole: row('ChosenKept', 'stops-at-hole', 'A new leader keeps the values behind a hole.', {
+    protocols: ['paxos'],
+    script: `S1 leaves a hole in the log of S2!; ${takesOver('S3', 'S2')}; then; S3 commits 3 with S2`,
+  }),
+  'acceptance-without-promise': row('PromiseKept', 'accepting-keeps-promise', 'To accept a ballot is to promise it.', {
+    protocols: ['paxos'],
+    // A node that campaigns promises by itself, so S5 must hear from a leader all the time.
+    script: `closed links lose their messages; S1 keeps S5 as a follower; S2 is elected by S3 and S4
+             S1 loses S5 as a follower; S2 commits 1 with S3 and S5; write 1 at S1; S1 offers its log to S5
+             S5 has rejected S1`,
+  }),
+  'ballot-after-crash': row(
+    'OneValue',
+    'reuses-ballot',
+    'A restarted leader proposes nothing else in its old ballot.',
+    {
+      protocols: ['paxos'],
+      script: ['hold the syncs of S1; write 1 at S1; S1 loses power!', 'write 1 at S1; S1 crashes!'].map(
+        (crash) => `${crash}; S1 restarts; ${takesOver('S1', 'S3')}`,
+      ),
+    },
+  ),
+};
+
+/** The stages of Zab's synchronization, each with the message that ends it. */
+const STAGES = {
+  'new-epoch': 'LEADERINFO is delivered',
+  promise: 'ACKEPOCH is sent',
+  history: 'NEWLEADER is delivered',
+  acceptance: 'ACK is sent',
+  commit: 'UPTODATE is delivered',
+};
+
+/** S2 synchronizes a follower that lacks committed values, or that has others. That one then meets the third node. */
+const OF_ZAB = Object.entries(STAGES).flatMap(([stage, until]): [string, Own][] => {
+  const lacking = `S1 commits 2 with S2; S2 is elected by S3 until ${until}!`;
+  const ahead = `write 2 at S1; S2 or S3 is elected; S2 commits 1 with S3; S2 is elected by S1 until ${until}!`;
+  const crashing = (start: string, node: string) =>
+    ['loses power', 'crashes'].map((how) => `${start}; ${node} ${how}; ${node} restarts`);
+  return Object.entries({
+    'crash-at': ['a crash of the follower', ...crashing(lacking, 'S3')],
+    'new-leader-at': ['a change of the leader', lacking],
+    'truncation-until': ['a crash of a follower with other values', ...crashing(ahead, 'S1')],
+  }).map(([name, [what, ...ways]]) => [
+    `${name}-${stage}`,
+    row('ChosenKept', '', `Chosen values survive ${what} once ${until}.`, {
+      protocols: ['zab'],
+      script: ways.map((way) => `${way}; ${takesOver('S3', 'S1')}`),
+    }),
+  ]);
+});
+
+export function quorumCases(ofRaft: readonly CaseDefinition[]): CaseDefinition[] {
+  return [...Object.entries(CASES), ...OF_ZAB].map(([name, own]) => {
+    const { script = '', specifiedBy = [] } = ofRaft.find((each) => each.name === name) ?? {};
+    const syncs = specifiedBy.filter((rule) => rule === 'PersistentBeforeAnswer');
+    const section = own.properties.join();
+    return { name, section, script, specifiedBy: syncs, mistakes: [], protocols: [...NOT_ZAB, 'zab'], ...own };
+  });
+}
