@@ -44,9 +44,11 @@ export class CaseAllowance {
 
   /** @param isInPrefix whether standard scenarios may still wait for their turn */
   allowsRun(isInPrefix: boolean): boolean {
-    const { record, environment, episodes } = this.search;
+    const { record, environment, episodes, suite } = this.search;
     if (!episodes) return true;
-    if (isInPrefix && !this.isSmallServer) return false;
+    // The other protocols have so few cases that they come early on any server.
+    const areFew = suite?.all().some(({ protocols }) => protocols);
+    if (isInPrefix && !this.isSmallServer && !areFew) return false;
     const { own } = this;
     const { least, forEachCase, most, ofBudget } = AT_ONCE;
     const hasTime = (own.wallMs - this.earlierMs) / (environment.jobs ?? 1) < ofBudget * environment.budget.limitMs;
