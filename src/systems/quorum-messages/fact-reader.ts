@@ -168,7 +168,7 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
   }
 
   protected isForeign(_: string, why: string): boolean {
-    this.firstForeign ??= `${why}; to run without this check, give the adapter \`peerMessages: () => undefined\``;
+    this.firstForeign ??= `${why}; to run without this check, give the adapter \`peerMessages: undefined\``;
     return true;
   }
 

@@ -14,7 +14,7 @@ export default {
   source: 'https://github.com/apache/zookeeper/commit/685048a7b',
   wasKnown: true,
   isShownBy: (violation) =>
-    isWrongData(violation) &&
+    (isWrongData(violation) || violation.rule === 'ChosenKept') &&
     diffsIn(violation).some(({ to, later }) => {
       const [sameCache = ''] = later.split(new RegExp(`${START}|Getting a snapshot|Truncating log`), 1);
       const served = sameCache.matchAll(/minCommittedLog=(\w+) .*peerLastZxid=(\w+)/g);

@@ -1,6 +1,6 @@
 import type { BugDescription } from '../bug.js';
 import { isWrongData } from './symptoms.js';
-import { recentDiffsIn, START, untilLeadsWithout } from './zookeeper-diffs.js';
+import { hasRestartedWithoutHistory, recentDiffsIn, START, untilLeadsWithout } from './zookeeper-diffs.js';
 
 /**
  * ZOOKEEPER-4785: a follower stores the new epoch before the transactions that it lacked. After a crash in between, it
@@ -14,6 +14,7 @@ export default {
   source: 'https://github.com/apache/zookeeper/commit/4a49d4587',
   wasKnown: true,
   isShownBy: (violation) =>
-    isWrongData(violation) &&
-    recentDiffsIn(violation).some((diff) => untilLeadsWithout(diff)?.includes(START) === true),
+    hasRestartedWithoutHistory(violation) === true ||
+    (isWrongData(violation) &&
+      recentDiffsIn(violation).some((diff) => untilLeadsWithout(diff)?.includes(START) === true)),
 } satisfies BugDescription;

@@ -1,6 +1,6 @@
 import type { BugDescription } from '../bug.js';
 import { isWrongData } from './symptoms.js';
-import { recentDiffsIn, START, untilLeadsWithout } from './zookeeper-diffs.js';
+import { hasRestartedWithoutHistory, recentDiffsIn, START, untilLeadsWithout } from './zookeeper-diffs.js';
 
 /**
  * Fixed with ZOOKEEPER-4394: a follower logs the transactions that it lacked, but loses its leader before it applies
@@ -13,6 +13,7 @@ export default {
   firstFixed: '3.9.3',
   source: 'https://github.com/apache/zookeeper/commit/5a2b99b5b',
   isShownBy: (violation) =>
-    isWrongData(violation) &&
-    recentDiffsIn(violation).some((diff) => untilLeadsWithout(diff)?.includes(START) === false),
+    hasRestartedWithoutHistory(violation) === false ||
+    (isWrongData(violation) &&
+      recentDiffsIn(violation).some((diff) => untilLeadsWithout(diff)?.includes(START) === false)),
 } satisfies BugDescription;

@@ -37,6 +37,11 @@ export function recentDiffsIn(violation: Violation): Diff[] {
   return diffsIn(violation).filter(({ atUs }) => violation.operations.length === 0 || atUs >= violation.fromUs - 60e6);
 }
 
+/** If the messages show an epoch without its leader's history: whether the server has restarted since NEWLEADER. */
+export function hasRestartedWithoutHistory({ text }: Violation): boolean | undefined {
+  return text.includes('although its leader began with') ? / restarts\.$/m.test(text) : undefined;
+}
+
 /** If the follower got the whole diff, and then became the leader without it: what it logged in between. */
 export function untilLeadsWithout({ to, later }: Diff): string | undefined {
   const end = later.indexOf('LEADING - LEADER ELECTION TOOK');

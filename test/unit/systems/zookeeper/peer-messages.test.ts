@@ -145,7 +145,7 @@ describe("ZooKeeper's packets", () => {
   it('are not checked under TLS, and the message names the way out', () => {
     const ensemble = new Ensemble();
     ensemble.connect(1, 2)('opener', Buffer.from([22, 3, 3, 1, 0, 1, 0, 0]));
-    expect(ensemble.reader.conclude().summary).toMatch(/encrypted with TLS.*`peerMessages: \(\) => undefined`/);
+    expect(ensemble.reader.conclude().summary).toMatch(/encrypted with TLS.*`peerMessages: undefined`/);
   });
 });
 
