@@ -8,7 +8,7 @@ const MAY_IMPORT = {
   backends: ['core', 'consensus'],
   guests: ['core', 'consensus', 'backends'],
   results: ['core', 'checkers'],
-  run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'guests', 'results'],
+  run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'guests', 'results', 'scenarios'],
   scenarios: ['core', 'systems'],
   campaign: ['core', 'checkers', 'backends', 'results', 'run', 'scenarios'],
   cli: [

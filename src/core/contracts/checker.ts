@@ -5,6 +5,7 @@ import type { Micros } from '../kernel/units.js';
 import type { Reached } from './coverage.js';
 import type { MarkReason } from './marks.js';
 import type { JudgedProperty } from './property.js';
+import type { QuorumProtocol } from './quorum-facts.js';
 
 /** `unknown` means that the evidence proves neither `valid` nor `invalid`. */
 export type Verdict = 'valid' | 'invalid' | 'unknown';
@@ -128,6 +129,8 @@ export interface Anomaly {
     /** Where those faults did their harm, as `--avoid` takes it. The likeliest comes first. */
     readonly places?: readonly string[] | undefined;
   };
+  /** The messages of `quorum-messages.ndjson` that prove the violation. The report draws them. */
+  readonly messages?: { readonly protocol: QuorumProtocol; readonly ids: readonly number[] };
   /** Nodes that are involved. */
   readonly nodes?: readonly NodeId[];
   /** Clients that are involved, by their full names in the trace. The story may shorten a name that has a public key. */

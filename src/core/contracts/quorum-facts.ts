@@ -78,6 +78,8 @@ export interface LineContext {
 
 /** A message between two nodes, as the judge gets it. */
 export interface FactMessage {
+  /** Its number in the run's file. */
+  readonly id?: number;
   readonly from: NodeId;
   readonly to: NodeId;
   readonly sentUs: Micros;

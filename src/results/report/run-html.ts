@@ -3,6 +3,8 @@ import { describeScenario } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
 import { CHECK_GENERATOR } from './history-file.js';
 import { anomalySection } from './page/anomaly-section.js';
+import { CAUSE_STYLE } from './page/cause-figures.js';
+import { causeSection } from './page/cause-section.js';
 import { checksSection } from './page/checks-section.js';
 import { coverageSection } from './page/coverage-section.js';
 import { crashSection } from './page/crash-section.js';
@@ -32,6 +34,7 @@ import type { RunView } from './run-view/run-view.js';
 /** The sections of a report, from top to bottom. A section that has nothing to say of a run returns undefined. */
 const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   (view) => (isAboutAnswer(view) ? undefined : crashSection(view)),
+  causeSection,
   storySection,
   unusualSection,
   anomalySection,
@@ -90,7 +93,7 @@ ${checked ? historyBanner(view, checked) : verdictBanner(view)}
 ${(checked?.isImported ? HISTORY_SECTIONS : SECTIONS).map((section) => section(view))}
 </main>
 <footer class="column">Written by Assay. This file loads nothing from the network and sends nothing.</footer>`,
-    style: RUN_STYLE,
+    style: RUN_STYLE + CAUSE_STYLE,
     data: storedView(view),
     script: await appScript('report'),
   });

@@ -4,7 +4,9 @@ import { claimsOf, isBuiltInCheck } from '../properties/claims.js';
 import { propertiesOfRun } from '../properties/table.js';
 import type { PropertyRow } from '../store/properties.js';
 import type { RunRecord } from '../store/run-record.js';
+import { type Cause, causeOfRun, ruleSentenceOf } from '../story/cause.js';
 import { checkerStoryOf } from '../story/checker-story.js';
+import { describeCaseSteps, describeFailedCase, failedCaseOf } from '../story/failed-case.js';
 import { keySteps } from '../story/key-steps.js';
 import { splitIntoStretches } from '../story/story-event.js';
 import {
@@ -66,7 +68,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   const [cause] = findings;
   if (cause) {
     const { steps, remarks } = run.story ? { steps: run.story, remarks: [] } : checkerStoryOf(cause, 'brief');
-    lines.push('', renderStory(steps, columns));
+    lines.push(...causeLines(run, steps, columns), '', renderStory(steps, columns));
     if (remarks.length > 0) lines.push('', ...remarks.map((text) => colours.dim(hangingIndent('  ', text, columns))));
     const others = untold(findings, lead.join(' '));
     if (others.length > 0) lines.push('', 'Also found:');
@@ -104,6 +106,21 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     for (const text of others) lines.push(colours.dim(hangingIndent(' '.repeat(head.length), text, columns)));
   }
   return lines.join('\n');
+}
+
+const MOST_CASE_STEPS = 10;
+
+/** The case with its steps, and the first rule that broke, unless `story` quotes it. */
+function causeLines(run: RunRecord, story: readonly string[], columns: number): string[] {
+  const [failed, { first } = {} as Partial<Cause>] = [run.story ? undefined : failedCaseOf(run), causeOfRun(run)];
+  const rule = first?.isDeparture ? ruleSentenceOf(first) : undefined;
+  const steps = failed
+    ? describeCaseSteps(failed, MOST_CASE_STEPS).map((step) => hangingIndent('   - ', step, columns))
+    : [];
+  return [
+    ...(rule && !story.includes(rule) ? ['', wrap(rule, columns)] : []),
+    ...(failed ? ['', wrap(describeFailedCase(failed), columns), ...steps] : []),
+  ];
 }
 
 /** Whether the summary of a check says something that the opening sentences, the story and the table do not. */

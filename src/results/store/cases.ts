@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { playedStepSchema } from './scripts.js';
 
 /** How a script in Raft's words has ended, such as a case of the conformance suite. */
 export const caseResultSchema = z.object({
@@ -17,6 +18,13 @@ export const caseResultSchema = z.object({
   departure: z.string().optional(),
   /** If it has failed: the steps of its attempt up to the violation. */
   played: z.array(z.string()).optional(),
+  /** If it has failed: all steps of that attempt, with the nodes' names. */
+  steps: z.array(playedStepSchema).optional(),
+  /** If a case of the suite has failed: its rule, and where the paper or the thesis has that. */
+  rule: z.string().optional(),
+  section: z.string().optional(),
+  /** Set if the violation came during the case, but nothing shows that its own rule was broken. */
+  isUnrelated: z.literal(true).optional(),
   /** How many leaders were elected in all its attempts. */
   elections: z.number().int().nonnegative(),
   /** Set if Assay has read no message of Raft, so that no script can be played. */

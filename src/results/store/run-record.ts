@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
+import { QUORUM_PROTOCOLS } from '../../core/contracts/quorum-facts.js';
 import { WAITS } from '../../core/contracts/waits.js';
 import { PLACE_PATTERN, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
@@ -51,6 +52,7 @@ const anomalySchema = z.object({
       triggers: z.array(z.string()).readonly().optional(),
     })
     .optional(),
+  messages: z.object({ protocol: z.enum(QUORUM_PROTOCOLS), ids: z.array(z.number()).readonly() }).optional(),
   nodes: z.array(z.string()).readonly().optional(),
   clients: z.array(z.string()).readonly().optional(),
   fromUs: z.number().optional(),

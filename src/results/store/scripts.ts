@@ -8,7 +8,7 @@ export const storedScriptSchema = z.looseObject({ script: z.string() });
 
 export type StoredScript = z.infer<typeof storedScriptSchema>;
 
-const playedStepSchema = z.object({ text: z.string(), timeUs: z.number(), isStalled: z.boolean().optional() });
+export const playedStepSchema = z.object({ text: z.string(), timeUs: z.number(), isStalled: z.boolean().optional() });
 
 export type PlayedStep = z.infer<typeof playedStepSchema>;
 

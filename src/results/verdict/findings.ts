@@ -58,14 +58,15 @@ export function describeTimes({ times, isLowerBound }: Finding, { isBesideFirst 
 type Judged = Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'> & Partial<Pick<RunRecord, 'options'>>;
 
 /**
- * The findings in the order in which a run tells them: the worst harm to clients, and then the others by time. Lost
- * data is worse than any other wrong answer. A shrunk run is about one failure, so it keeps the order of its story.
+ * The findings in the order in which a run tells them: the first, if it is a broken rule; the worst harm to clients; and
+ * then the others by time. Lost data is worse than any other wrong answer. A shrunk run is about one failure, so it keeps the order of its story.
  */
 export function worstFindingsFirst({ checks, options }: Pick<Judged, 'checks' | 'options'>): Finding[] {
   const findings = findingsOf(checks);
   const harms = options?.schedule?.shows ? [] : findings.filter(isWrongAnswer);
   const worst = harms.find(({ anomaly }) => anomaly.kind.startsWith('lost')) ?? harms[0];
-  return worst ? [worst, ...findings.filter((each) => each !== worst)] : findings;
+  const cause = findings.slice(0, 1).filter(({ anomaly }) => isRule(anomaly.kind));
+  return [...new Set([...cause, ...(worst ? [worst] : []), ...findings])];
 }
 
 export function isWrongAnswer({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): boolean {
@@ -162,7 +163,7 @@ function effectOf(cause: Finding, later: readonly Finding[], checks: readonly Ch
 }
 
 /** Rules of a specification are named like `CommitQuorum`, other kinds of anomalies like `stale-read`. */
-function isRule(kind: string): boolean {
+export function isRule(kind: string): boolean {
   return /^[A-Z]/.test(kind);
 }
 

@@ -1,5 +1,7 @@
 import type { RunRecord } from '../store/run-record.js';
-import { NOT_REPRODUCED_NOTE, nodeStatementsOf, openingSentences } from '../verdict/findings.js';
+import { causeOfRun } from '../story/cause.js';
+import { failedCaseOf } from '../story/failed-case.js';
+import { describeFinding, NOT_REPRODUCED_NOTE, nodeStatementsOf, openingSentences } from '../verdict/findings.js';
 
 /**
  * Says whether a failure occurred again with its seed. Empty if that was not tried.
@@ -14,11 +16,18 @@ export function describeReproduced(
   return [reproduced ? 'This happened again with the same seed.' : NOT_REPRODUCED_NOTE];
 }
 
-/** The sentences with which the report of a run opens. If it has a story, that tells the faults and who answered. */
-export function openingSentencesOf(run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story'>): string[] {
+/** The sentences with which the report of a run opens. A story, or the steps of a case, tell the faults and who answered. */
+export function openingSentencesOf(
+  run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story' | 'cases'>,
+): string[] {
   const told = run.checks.flatMap(({ anomalies }) =>
     anomalies.flatMap((each) => [each.circumstances?.answers, each.circumstances?.faults, ...nodeStatementsOf(each)]),
   );
-  const lead = openingSentences(run).filter((sentence) => run.story === undefined || !told.includes(sentence));
+  const isTold = run.story !== undefined || failedCaseOf(run) !== undefined;
+  const { first } = (run.verdict === 'invalid' && causeOfRun(run)) || {};
+  const lead = [
+    ...(first?.isDeparture ? [describeFinding(first)] : []),
+    ...openingSentences(run).filter((sentence) => !isTold || !told.includes(sentence)),
+  ];
   return [...lead, ...describeReproduced(run, lead.join(' '))];
 }

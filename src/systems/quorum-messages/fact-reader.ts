@@ -94,6 +94,7 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
         "half of the nodes counted as a quorum; `quorums: 'majority'` in `peerMessages` settles that");
     return verdictOnFacts({
       judge,
+      protocol: declared.protocol ?? 'paxos',
       words: QUORUM_WORDS[declared.protocol ?? 'paxos'],
       findings: [...this.findings.values()],
       unread: this.whyUnread(this.counts.judged === 0 ? this.firstForeign : undefined),

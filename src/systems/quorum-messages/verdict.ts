@@ -2,7 +2,7 @@ import type { QuorumFinding } from '../../conformance/quorum/context.js';
 import type { QuorumJudge } from '../../conformance/quorum/judge.js';
 import { type Anomaly, type CheckResult, markedIn, notChecked } from '../../core/contracts/checker.js';
 import type { JudgedProperty } from '../../core/contracts/property.js';
-import type { FactMessage } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage, QuorumProtocol } from '../../core/contracts/quorum-facts.js';
 import {
   describeFacts,
   QUORUM_MESSAGES,
@@ -17,6 +17,7 @@ import type { Unread } from '../decoders/connections.js';
 
 interface Reading {
   readonly judge: QuorumJudge;
+  readonly protocol: QuorumProtocol;
   readonly words: QuorumWords;
   /** In the order in which they were found. */
   readonly findings: readonly QuorumFinding[];
@@ -102,7 +103,10 @@ function judgedProperty(
   };
 }
 
-function anomalyOf({ rule, place, title, messages: cited }: QuorumFinding, { judge, words }: Reading): Anomaly {
+function anomalyOf(
+  { rule, place, title, messages: cited }: QuorumFinding,
+  { judge, words, protocol }: Reading,
+): Anomaly {
   const { from, to, sentUs } = cited.at(-1) as FactMessage;
   const messages = [...new Set(cited)].sort((one, other) => one.sentUs - other.sentUs);
   const fromUs = messages[0]?.sentUs ?? sentUs;
@@ -121,6 +125,7 @@ function anomalyOf({ rule, place, title, messages: cited }: QuorumFinding, { jud
     title,
     story: [...events.map(([timeUs, what]) => `${showTime(timeUs)}: ${what}.`), conclusion],
     operations: [],
+    messages: { protocol, ids: messages.flatMap(({ id }) => id ?? []) },
     nodes: [...new Set([from, to, ...messages.map((message) => message.from)])],
     fromUs: sentUs,
     toUs: sentUs,

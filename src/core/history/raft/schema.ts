@@ -259,7 +259,7 @@ const raftMessages = [
     .describe('a leader asks the receiver to campaign at once (thesis §3.10)'),
   z.object({ type: z.literal('Other'), term }).describe('any other message between nodes; only its term is checked'),
 ] as const;
-const messageSchema = z.discriminatedUnion('type', raftMessages).meta({ id: 'message' });
+export const raftMessageSchema = z.discriminatedUnion('type', raftMessages).meta({ id: 'message' });
 
 /** A message that Assay's own nodes do not send. */
 const foreignMessage = z.object({ type: z.literal('Other') });
@@ -270,7 +270,7 @@ export const RAFT_MESSAGE_TYPES: readonly string[] = raftMessages
   .filter((type) => type !== 'Other');
 
 /** A message with the fields that the trace has. */
-export type PartialMessage = z.output<typeof messageSchema>;
+export type PartialMessage = z.output<typeof raftMessageSchema>;
 
 const possibleVoters = z.object({
   voters,
@@ -379,7 +379,7 @@ const lineFields = { kind: z.literal('trace'), timeUs: z.number().optional(), no
 function lineOf(schema: z.ZodObject, { required }: { readonly required: readonly string[] }): z.ZodObject {
   const { name, ...fields } = schema.shape;
   const told = Object.entries(fields).map(([field, type]) => {
-    const exact = field === 'message' ? messageSchema : (type as z.ZodType);
+    const exact = field === 'message' ? raftMessageSchema : (type as z.ZodType);
     return [field, required.includes(field) ? exact : exact.optional()];
   });
   const line = z.object({ ...lineFields, name: name as z.ZodType, ...Object.fromEntries(told) });

@@ -1,5 +1,13 @@
+import { causeOfRun } from '../../story/cause.js';
 import { checkerStoryOf } from '../../story/checker-story.js';
-import { describeTimes, type Finding, findingsOf, shownAtUs, worstFindingsFirst } from '../../verdict/findings.js';
+import {
+  describeTimes,
+  type Finding,
+  findingsOf,
+  isWrongAnswer,
+  shownAtUs,
+  worstFindingsFirst,
+} from '../../verdict/findings.js';
 import { violationAnchorOf } from '../anchors.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUpExchange } from '../messages/close-up.js';
@@ -30,11 +38,18 @@ export function anomalySection(view: RunView): Markup | undefined {
 ${othersOf(view, finding)}`;
   const [first, ...later] = worstFindingsFirst(view.run);
   if (!first) return undefined;
+  const cause = view.checked ? undefined : causeOfRun(view.run);
+  const harm = cause?.effects.find(isWrongAnswer)?.anomaly;
   const more = later.slice(0, MAX_MORE).map(
-    (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(view, finding)}</summary>
+    (
+      finding,
+    ) => html`<details class="more"${finding.anomaly === harm ? html` open` : undefined}><summary>${finding.anomaly.title} ${kindOf(view, finding)}</summary>
 ${body(finding)}</details>`,
   );
-  const isTold = view.run.story !== undefined || (view.crashLog && mainCrashOf(view.run)?.anomaly === first.anomaly);
+  const isTold =
+    view.run.story !== undefined ||
+    cause?.first.anomaly === first.anomaly ||
+    (view.crashLog && mainCrashOf(view.run)?.anomaly === first.anomaly);
   const unlisted = later.length - more.length;
   return html`<section id="anomaly" aria-labelledby="anomaly-heading">
 <h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : `The ${first.anomaly === findingsOf(checks)[0]?.anomaly ? 'first' : 'worst'} anomaly`} ${kindOf(view, first)}</h2>

@@ -11,6 +11,8 @@ import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { countClientProcesses, type RunRecord } from '../../store/run-record.js';
 import { readUnusual } from '../../store/unusual-file.js';
+import { causeOfRun } from '../../story/cause.js';
+import { readCausePictures } from '../cause/cause-pictures.js';
 import { ineffectiveByzantineTimes } from '../fault-effect.js';
 import { messageFileOf } from '../messages/message-file.js';
 import { readTraffic } from '../messages/read-traffic.js';
@@ -95,6 +97,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     : await readTraffic(traceFile, foci);
   const machines = [...nodes, ...new Set(twins.map(({ node }) => twinOf(node)))];
   const logs = await readNodeLogs(folder, machines, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);
+  const cause = run.ownSpecification === undefined ? causeOfRun(run) : undefined;
   const traceMissing = isTraced && !existsSync(traceFile);
   const unusual = readUnusual(new RunFolder(folder));
   return {
@@ -111,6 +114,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     traceMissing,
     batchPhases: await readPhases(traceFile, nodes, phaseSurvey),
     traffic,
+    causePictures: cause && (await readCausePictures(folder, nodes, cause)),
     ...(messageFile && { hasMessageFile: true }),
     aroundUs: limits.aroundUs,
     operations: columns,

@@ -34,14 +34,14 @@ export function unpackOperations({ afterUs, waitUs, lastedUs, ...others }: Packe
 }
 
 /**
- * The part of a run's view that the page embeds for the timeline. It omits the phases of batches, which the timeline
+ * The part of a run's view that the page embeds for the timeline. It omits the phases of batches and the cause, which the timeline
  * does not draw.
  */
-export type StoredView = Omit<RunView, 'operations' | 'batchPhases' | 'traffic'> & {
+export type StoredView = Omit<RunView, 'operations' | 'batchPhases' | 'causePictures' | 'traffic'> & {
   readonly operations: PackedOperations;
   readonly traffic: PackedTraffic;
 };
 
-export function storedView({ batchPhases: _, operations, traffic, ...view }: RunView): StoredView {
+export function storedView({ batchPhases: _, causePictures: __, operations, traffic, ...view }: RunView): StoredView {
   return { ...view, operations: packOperations(operations), traffic: packTraffic(traffic) };
 }

@@ -6,6 +6,7 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunRecord } from '../../store/run-record.js';
 import type { UnusualFindings } from '../../store/unusual.js';
 import type { NodeState } from '../../words/describe-node.js';
+import type { CausePictures } from '../cause/cause-pictures.js';
 import type { Traffic } from '../messages/messages.js';
 import type { PhasesView } from '../phases/view.js';
 
@@ -36,6 +37,8 @@ export interface RunView {
   readonly batchPhases: PhasesView | undefined;
   /** The nodes' messages around the anomalies and the chosen time. */
   readonly traffic: Traffic;
+  /** Absent unless a rule broke first, and the run's files have facts about it. */
+  readonly causePictures?: CausePictures | undefined;
   /** Whether the messages were read from the network, and are in a file of their own. Default: false. */
   readonly hasMessageFile?: boolean;
   /** The time that the reader chose, at which the timeline opens. */

@@ -55,6 +55,8 @@ export interface PlayedScript extends Pick<NemesisScript, 'rules' | 'isOptional'
   readonly name: string;
   /** For each attempt: its steps, with the times at which they began. */
   readonly attempts: PlayedStep[][];
+  /** For each attempt: the nodes that have played S1, S2 and so on. */
+  readonly casts: (readonly NodeId[])[];
   elections: number;
   outcome?: Outcome;
   endedUs?: Micros;
@@ -85,6 +87,7 @@ export class ScriptPlayer {
       isOptional,
       variation: script.variation,
       attempts: [],
+      casts: [],
       elections: 0,
     };
     const random = this.context.random.fork(String(this.played.push(played)));
@@ -175,7 +178,9 @@ export class ScriptPlayer {
     played.attempts.push([]);
     const others = context.nodes.filter((node) => node !== leader);
     const highest = favourite ? others.splice(-1) : [];
-    const outcome = await act(actor, [leader, ...random.shuffle(others)].toSpliced(favourite ?? 0, 0, ...highest));
+    const cast = [leader, ...random.shuffle(others)].toSpliced(favourite ?? 0, 0, ...highest);
+    played.casts.push(cast);
+    const outcome = await act(actor, cast);
     played.elections += stage.view.elections - before;
     context.wire.recorded = undefined;
     await processes.restoreAll();

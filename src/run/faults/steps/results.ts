@@ -1,12 +1,15 @@
 // What has become of a run's scripts, given what its checks have found.
 
+import { CRASHES_CHECK } from '../../../checkers/crashes.js';
 import { EVIDENCE_CHECK } from '../../../checkers/evidence/evidence.js';
 import type { CheckResult } from '../../../core/contracts/checker.js';
 import { count } from '../../../core/kernel/count.js';
 import type { CaseResult } from '../../../results/store/cases.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
-import { findingsOf, provenAtUs } from '../../../results/verdict/findings.js';
+import { type Finding, findingsOf, isRule, provenAtUs } from '../../../results/verdict/findings.js';
+import { CONFORMANCE_CASES } from '../../../scenarios/conformance/index.js';
 import type { PlayedScript } from './player.js';
+import { withNames } from './steps.js';
 
 type Checks = RunRecord['checks'] | readonly CheckResult[];
 
@@ -37,9 +40,25 @@ export function casesOf(scripts: readonly PlayedScript[], checks: RunRecord['che
   const at = scripts.findLastIndex(lastSteps);
   const failed = scripts[at];
   if (!failed) return [];
-  const { name, elections } = failed;
-  const played = lastSteps(failed)?.map(({ text }) => text);
-  return [...resultsOf(scripts.slice(0, at)), { name, result: 'failed', played, elections }];
+  const { name, elections, attempts, casts } = failed;
+  const begun = lastSteps(failed) ?? [];
+  const attempt = attempts.findIndex(([first]) => first === begun[0]);
+  const steps = attempts[attempt]?.map((step) => ({ ...step, text: withNames(step.text, casts[attempt] ?? []) }));
+  const { rule, section } = CONFORMANCE_CASES.find((each) => each.name === name) ?? {};
+  const played = begun.map(({ text }) => text);
+  const own = rule && { rule, section, ...(isUnrelated(failed, findings) && { isUnrelated: true as const }) };
+  return [...resultsOf(scripts.slice(0, at)), { name, result: 'failed', played, steps, ...own, elections }];
+}
+
+/**
+ * Whether the violations have another explanation than the case's rule: a crash, or a file that a power failure has
+ * replaced by an older one. A witness's word, or a broken rule of Raft, outweighs that.
+ */
+function isUnrelated({ outcome }: PlayedScript, findings: readonly Finding[]): boolean {
+  if (outcome?.departure || findings.slice(0, 1).some(({ anomaly }) => isRule(anomaly.kind))) return false;
+  return findings.some(
+    ({ checker, anomaly }, at) => (at === 0 && checker === CRASHES_CHECK) || anomaly.circumstances?.staleFiles?.length,
+  );
 }
 
 /**

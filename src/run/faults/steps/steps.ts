@@ -100,7 +100,7 @@ const STEPS: StepTable = {
 };
 
 /** The text with the nodes' names in place of their roles. */
-function withNames(text: string, cast: readonly NodeId[]): string {
+export function withNames(text: string, cast: readonly NodeId[]): string {
   return text.replace(/\bS(\d)\b/gi, (role, digit) => cast[Number(digit) - 1] ?? role);
 }
 

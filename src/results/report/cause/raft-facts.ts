@@ -1,0 +1,116 @@
+// Restates the lines of a Raft trace, or of raft-messages.ndjson, as the facts that all quorum protocols share.
+import type { QuorumWords } from '../../../core/contracts/quorum-properties.js';
+import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { Statement } from './statement.js';
+
+export const RAFT_WORDS: QuorumWords = { protocol: 'Raft', epoch: 'term', slot: 'index', showSlot: String };
+
+type Said = Pick<Statement, 'type' | 'label' | 'facts' | 'isTentative' | 'isStart'>;
+type Entries = readonly { readonly term?: number | undefined }[];
+
+const SHOWN_FIELDS = [
+  ...['term', 'lastLogIndex', 'lastLogTerm', 'granted', 'transfer', 'success', 'matchIndex'],
+  ...['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'lastIncludedIndex', 'lastIncludedTerm'],
+];
+
+export function factsOfMessage(message: PartialMessage): Said {
+  const isTentative = 'preVote' in message && message.preVote;
+  const entries = message.type === 'AppendEntries' ? (message.entryCount ?? message.entries?.length) : undefined;
+  const fields: Record<string, unknown> = { ...message, entries };
+  const label = SHOWN_FIELDS.flatMap((name) => (fields[name] === undefined ? [] : `${name}=${fields[name]}`)).join(' ');
+  const facts = { epoch: message.term, ...claimsOf(message) };
+  return { type: `${message.type}${isTentative ? ' (pre-vote)' : ''}`, label, facts, isTentative };
+}
+
+function claimsOf(message: PartialMessage): Statement['facts'] {
+  switch (message.type) {
+    case 'RequestVote':
+      return { asked: true, ...logUpTo(message.lastLogIndex, message.lastLogTerm) };
+    case 'RequestVoteResponse':
+      return { promised: message.granted, refused: message.granted === false };
+    case 'AppendEntries': {
+      const { prevLogIndex, prevLogTerm, entries, lastEntries = entries ?? [], leaderCommit } = message;
+      const { entryCount: length = entries?.length ?? 0 } = message;
+      const committed = leaderCommit === undefined ? undefined : { upTo: leaderCommit };
+      if (prevLogIndex === undefined) return { led: true, committed };
+      const terms = [
+        ...termsFrom(prevLogIndex, [{ term: prevLogTerm }]),
+        ...termsFrom(prevLogIndex + 1 + length - lastEntries.length, lastEntries),
+      ];
+      // The pictures tell Raft's entries apart by their terms.
+      return {
+        led: true,
+        committed,
+        entries: terms,
+        proposed: { slot: prevLogIndex + 1, values: Array(length).fill(0) },
+      };
+    }
+    case 'AppendEntriesResponse':
+      return message.success && message.matchIndex !== undefined
+        ? { accepted: { upTo: message.matchIndex } }
+        : { refused: message.success === false };
+    case 'InstallSnapshot': {
+      const { lastIncludedIndex: index, lastIncludedTerm: term } = message;
+      if (index === undefined) return { led: true };
+      return { led: true, entries: termsFrom(index, [{ term }]), proposed: { slot: index + 1, values: [] } };
+    }
+    case 'InstallSnapshotResponse':
+      return message.installed && message.lastIncludedIndex ? { accepted: { upTo: message.lastIncludedIndex } } : {};
+    default:
+      return {};
+  }
+}
+
+/** Undefined for a step that says nothing of logs, votes or leaders. */
+export function factsOfStep(step: PartialTraceEvent): Said | undefined {
+  const said = (type: string, facts: Said['facts']): Said => ({ type, label: '', facts });
+  const endingIn = (from: number | undefined, entries: Entries | undefined): Said['facts'] =>
+    from === undefined || !entries
+      ? {}
+      : {
+          entries: termsFrom(from, entries),
+          log: { epoch: entries.at(-1)?.term ?? 0, upTo: from + entries.length - 1 },
+        };
+  switch (step.name) {
+    case 'InitState': {
+      const { term, votedFor, snapshotIndex, snapshotTerm, log } = step;
+      const state = endingIn(snapshotIndex, log && [{ term: snapshotTerm }, ...log]);
+      const vote = votedFor === undefined ? '' : `, with ${votedFor === null ? 'no vote' : `a vote for ${votedFor}`}`;
+      const type = term === undefined ? 'restarts' : `restarts in term ${term}${vote}`;
+      return { ...said(type, { epoch: term, ...state }), isStart: true };
+    }
+    case 'Append':
+      return step.entries && step.from
+        ? said(`changes its log from index ${step.from} on`, { epoch: step.term, ...endingIn(step.from, step.entries) })
+        : undefined;
+    case 'InstallSnapshot':
+      return said('installs a snapshot', endingIn(step.index, step.log && [{ term: step.term }, ...step.log]));
+    case 'UpdateTerm':
+    case 'BecomeFollower':
+    case 'BecomeCandidate':
+      return step.term === undefined
+        ? undefined
+        : said(`is ${step.name === 'BecomeCandidate' ? 'a candidate ' : ''}in term ${step.term}`, {
+            epoch: step.term,
+            led: false,
+          });
+    case 'BecomeLeader':
+      return step.term ? said(`becomes leader of term ${step.term}`, { epoch: step.term, led: true }) : undefined;
+    case 'AdvanceCommit':
+      return step.commitIndex
+        ? said(`commits up to index ${step.commitIndex}`, { epoch: step.term, committed: { upTo: step.commitIndex } })
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function logUpTo(upTo: number | undefined, term: number | undefined): Said['facts'] {
+  return upTo === undefined || term === undefined
+    ? {}
+    : { log: { epoch: term, upTo }, entries: termsFrom(upTo, [{ term }]) };
+}
+
+function termsFrom(first: number, entries: Entries): { slot: number; epoch: number }[] {
+  return entries.flatMap(({ term }, at) => (term && first + at > 0 ? [{ slot: first + at, epoch: term }] : []));
+}
