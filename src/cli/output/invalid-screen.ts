@@ -42,7 +42,10 @@ export function invalidScreen(record: CampaignRecord, parts: InvalidScreenParts)
   const { opening, violations, closing } = parts;
   const [first, ...others] = violations;
   const rows = propertiesOfCampaign(record);
-  const broken = rows.filter(({ status }) => status === 'broken');
+  const isOfFirst = (row: PropertyRow) => Number(row.violations.some((kind) => first?.name.startsWith(kind)));
+  const broken = rows
+    .filter(({ status }) => status === 'broken')
+    .sort((one, other) => isOfFirst(other) - isOfFirst(one));
   const table = partsOf(broken.slice(0, MOST.rows).map((row) => rowText(row, broken)));
   const story = first?.story.length ? first.story : undefined;
   const order = stepsByImportance(story ?? []);
@@ -79,7 +82,9 @@ export function invalidScreen(record: CampaignRecord, parts: InvalidScreenParts)
       ...opening,
       ...of(table),
       describeOtherProperties(unlisted, unlisted.length < rows.length),
-      ...(first ? ['', colours.bold(wrap(leadingSentences(first.heading, COLUMNS, MOST.heading), COLUMNS)), told] : []),
+      ...(first ? ['', colours.bold(wrap(leadingSentences(first.heading, COLUMNS, MOST.heading), COLUMNS))] : []),
+      first?.loss ? hangingIndent('  ', first.loss, COLUMNS) : undefined,
+      first && told,
       ...of(details),
       ...of(links),
       '',

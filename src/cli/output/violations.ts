@@ -14,10 +14,11 @@ import { runRecordSchema } from '../../results/store/run-record.js';
 import { checkerStoryOf } from '../../results/story/checker-story.js';
 import { causesOf, type RunsWithCause } from '../../results/verdict/causes.js';
 import { mainFindingOf, nameInSentence, nameOf } from '../../results/verdict/failure.js';
-import { describeRecurrence, NOT_REPRODUCED_NOTE } from '../../results/verdict/findings.js';
+import { describeRecurrence, type Finding, NOT_REPRODUCED_NOTE } from '../../results/verdict/findings.js';
 import { byCause, type CountedFailure } from '../../results/verdict/occurrences.js';
 import { describeAlsoFound, describeSymptom, describeVariants } from '../../results/words/describe-also-found.js';
 import { BISECT_ADVICE, describeBug, describeState, shownBugs } from '../../results/words/describe-bugs.js';
+import { lossApart } from '../../results/words/describe-reproduced.js';
 import { splitHeadline } from '../../results/words/headline.js';
 import { debugCommand, debugLine, fromHere, pathArgument, reportLine, runArgumentOf } from './run-commands.js';
 import { COLUMNS, texts } from './screen.js';
@@ -29,6 +30,8 @@ export interface Violation {
   /** The steps that lead to it. Empty if there is only `headline`. */
   readonly story: readonly string[];
   readonly headline: string;
+  /** What a disk lost before it, if that is the likely cause. It stands above the steps. */
+  readonly loss?: string;
   /** Sentences, the most important first. */
   readonly notes: readonly string[];
   /** Lines with a path or a command, the most useful first. */
@@ -98,16 +101,23 @@ function ofFailure(counted: CountedFailure, record: CampaignRecord, results: str
 
 function ofCause({ name, runs, shortest }: RunsWithCause, results: string, needsStory: boolean): Violation {
   const { runId, headline, backend } = shortest;
-  const { story = [], title } = (needsStory && storedStoryOf(join(results, runId))) || {};
+  const { story = [], title, anomalies = [] } = (needsStory && storedStoryOf(join(results, runId))) || {};
   const sentences = splitHeadline(headline, Number.POSITIVE_INFINITY);
   // The story ends with the violation. The further sentences name the faults, the nodes and what a disk lost.
-  const rest = title && sentences.headline.includes(title.slice(1)) ? sentences.rest : headline;
+  const [loss, rest] = lossApart(
+    anomalies,
+    title && sentences.headline.includes(title.slice(1)) ? sentences.rest : headline,
+  );
+  // Beside such a loss, the harm says more than the other faults.
+  const harmAt = loss ? rest.search(/\b[\d.]+ m?s later: /) : -1;
+  const notes = harmAt > 0 ? [rest.slice(harmAt), rest.slice(0, harmAt).trim()] : [rest];
   return {
     name,
     heading: `${nameInSentence(name)} in ${count(runs.length, 'run')}, first in ${rewordForUsers(runs[0]?.title ?? '')}`,
     story,
     headline,
-    notes: story.length > 0 && rest ? [rest] : [],
+    loss,
+    notes: story.length > 0 && rest ? notes : [],
     links: texts([
       reportLine(results, runId),
       traitsByName(backend).replayable && `  ${debugLine(results, runId)}`,
@@ -117,13 +127,16 @@ function ofCause({ name, runs, shortest }: RunsWithCause, results: string, needs
 }
 
 /** Undefined if the run's folder is gone or damaged: the campaign's record still has the headline. */
-function storedStoryOf(folder: string): { story: readonly string[]; title: string } | undefined {
+function storedStoryOf(
+  folder: string,
+): { story: readonly string[]; title: string; anomalies: Finding['anomaly'][] } | undefined {
   try {
     const run = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, RUN_RECORD_FILE), 'utf8')));
     const finding = mainFindingOf(run);
     return (
       finding && {
         story: run.story ?? checkerStoryOf(finding, 'brief').steps,
+        anomalies: run.story ? [] : [finding.anomaly],
         title: withoutJson(finding.anomaly.title),
       }
     );

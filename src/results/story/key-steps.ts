@@ -90,7 +90,10 @@ export function stepsByImportance(story: readonly string[]): number[] {
     ...lastOperations(story),
     ...faults.flatMap(({ steps }) => steps),
   ];
-  return [...new Set([...first, ...backwards])].filter((index) => shown.has(index));
+  // A checker's general sentences follow its last step with a time.
+  const lastDated = story.slice(0, -1).findLastIndex((step) => /\d\.\d{3} s\b/.test(step));
+  const specific = backwards.filter((index) => index <= lastDated);
+  return [...new Set([...first, ...specific, ...backwards])].filter((index) => shown.has(index));
 }
 
 /** A story has only the operations that its violation names. The latest comes first. */

@@ -2,7 +2,7 @@ import type { Configuration, TraceEvent } from '../../core/history/trace.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import type { Micros } from '../../core/kernel/units.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { describeNumbers, listNodes, type StoryEvent, splitIntoStretches } from './story-event.js';
 
 /** How far one entry was replicated under one leader. */
@@ -27,9 +27,9 @@ interface Leadership {
 
 /**
  * The story events for elections, and for how far each leader's entries got. Consecutive entries that got equally far
- * share a sentence.
+ * share a sentence, unless one of `breaksUs` lies between them.
  */
-export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
+export function raftEvents(trace: readonly TraceEvent[], breaksUs: readonly Micros[] = []): StoryEvent[] {
   const events: StoryEvent[] = [];
   const leaderships: Leadership[] = [];
   /** The term of each entry, by node and index. */
@@ -79,7 +79,21 @@ export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
         break;
     }
   }
-  return [...events, ...campaigns.values(), ...leaderships.flatMap(entryEvents)];
+  return [...events, ...campaigns.values(), ...leaderships.flatMap((each) => entryEvents(each, breaksUs))];
+}
+
+/** Says that a node served a read, invoked at `invokeUs`, from a state that lacked a committed entry. */
+export function describeLag(
+  trace: readonly TraceEvent[],
+  node: NodeId | undefined,
+  invokeUs: Micros,
+): string | undefined {
+  const served = trace.findLast((step) => step.name === 'ServeRead' && step.node === node && step.timeUs >= invokeUs);
+  if (served?.name !== 'ServeRead') return undefined;
+  const commits = trace.flatMap((step) => (step.name === 'AdvanceCommit' && step.timeUs < invokeUs ? [step] : []));
+  const ahead = commits.toSorted((left, right) => right.commitIndex - left.commitIndex)[0];
+  if (!ahead || !(ahead.commitIndex > served.index)) return undefined;
+  return `${node} read its state at index ${served.index}, but ${ahead.node} had committed index ${ahead.commitIndex} at ${showTime(ahead.timeUs)}.`;
 }
 
 /** The fields that a step needs in order to appear in a story. A user's Raft need not record them. */
@@ -119,7 +133,10 @@ function append(event: Extract<TraceEvent, { name: 'Append' }>, log: number[], u
   log.length = from + entries.length;
 }
 
-function entryEvents({ leader, term, entries, committedBefore, committed }: Leadership): StoryEvent[] {
+function entryEvents(
+  { leader, term, entries, committedBefore, committed }: Leadership,
+  breaksUs: readonly Micros[],
+): StoryEvent[] {
   const isCommitted = ({ index }: Spread) => index > committedBefore && index <= committed;
   const fate = (entry: Spread) =>
     JSON.stringify([
@@ -132,7 +149,10 @@ function entryEvents({ leader, term, entries, committedBefore, committed }: Lead
   const inOrder = [...entries.values()].sort((left, right) => left.index - right.index);
   const alike = splitIntoStretches(
     inOrder,
-    (before, entry) => entry.index === before.index + 1 && fate(before) === fate(entry),
+    (before, entry) =>
+      entry.index === before.index + 1 &&
+      fate(before) === fate(entry) &&
+      !breaksUs.some((timeUs) => before.timeUs < timeUs && timeUs <= entry.timeUs),
   );
   return alike.map(({ first, last }) => {
     const { timeUs, reached, replaced, configuration } = first;

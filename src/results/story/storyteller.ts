@@ -30,13 +30,13 @@ import { faultEvents } from './fault-events.js';
 import { inFewerSteps, SHORT_STORY_STEPS } from './fewer-steps.js';
 import type { GuestStory } from './guest-story.js';
 import { pbftEvents } from './pbft-events.js';
-import { raftEvents } from './raft-events.js';
+import { describeLag, raftEvents } from './raft-events.js';
 import { restEvents } from './rest-events.js';
 import { type Standstill, StandstillFinder } from './standstill.js';
 import { type StoryEvent, withTopic } from './story-event.js';
 
 /** One function per protocol, which picks that protocol's steps from a trace and describes them. */
-const PROTOCOLS = [raftEvents, pbftEvents];
+const PROTOCOLS: readonly (typeof raftEvents)[] = [raftEvents, pbftEvents];
 
 /** A story as a numbered list. */
 export function storyText(story: readonly string[]): string {
@@ -105,7 +105,9 @@ export class Storyteller {
     const until = <Event extends { timeUs: number }>(events: readonly Event[]) =>
       events.filter(({ timeUs }) => timeUs <= ending.timeUs).sort((left, right) => left.timeUs - right.timeUs);
     const trace = until(this.trace);
-    const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
+    // An entry must not be told before the operation that made it.
+    const invokedUs = end.anomaly.operations.map(({ invokeUs }) => invokeUs);
+    const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace, invokedUs));
     const [cause = end] = findingsOf(checks);
     const twins = twinLifetimes(this.traitors.list(), [...this.nodes]);
     const isStuck = LIVENESS_CHECKS.includes(end.checker);
@@ -138,8 +140,17 @@ export class Storyteller {
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];
     return this.withOwnNames([
       ...told.map(sentenceOf),
-      [last, witness?.evidenceOf(end) ?? [], nodeStatementsOf(end.anomaly), losses].flat().join(' '),
+      [last, witness?.evidenceOf(end) ?? [], this.lagOf(end, trace) ?? nodeStatementsOf(end.anomaly), losses]
+        .flat()
+        .join(' '),
     ]);
+  }
+
+  /** The trace knows better than the nodes' status how far behind the node with the wrong answer was. */
+  private lagOf(end: Finding, trace: readonly TraceEvent[]): string | undefined {
+    const { process, invokeUs = Infinity } = wrongOperationOf(end) ?? {};
+    const answer = this.operations.find((each) => each.process === process && each.timeUs > invokeUs);
+    return answer?.kind === 'ok' && answer.f === 'read' ? describeLag(trace, answer.node, invokeUs) : undefined;
   }
 
   /** One step for all faults that hit a cluster which was stuck already. */

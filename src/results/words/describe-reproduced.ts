@@ -1,7 +1,14 @@
 import type { RunRecord } from '../store/run-record.js';
 import { causeOfRun } from '../story/cause.js';
 import { failedCaseOf } from '../story/failed-case.js';
-import { describeFinding, NOT_REPRODUCED_NOTE, nodeStatementsOf, openingSentences } from '../verdict/findings.js';
+import {
+  describeFinding,
+  type Finding,
+  NOT_REPRODUCED_NOTE,
+  nodeStatementsOf,
+  openingSentences,
+} from '../verdict/findings.js';
+import { splitHeadline } from './headline.js';
 
 /**
  * Says whether a failure occurred again with its seed. Empty if that was not tried.
@@ -20,14 +27,27 @@ export function describeReproduced(
 export function openingSentencesOf(
   run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story' | 'cases'>,
 ): string[] {
-  const told = run.checks.flatMap(({ anomalies }) =>
-    anomalies.flatMap((each) => [each.circumstances?.answers, each.circumstances?.faults, ...nodeStatementsOf(each)]),
-  );
+  const anomalies = run.checks.flatMap((check) => check.anomalies);
+  const told = anomalies.flatMap((each) => [
+    each.circumstances?.answers,
+    each.circumstances?.faults,
+    ...nodeStatementsOf(each),
+  ]);
   const isTold = run.story !== undefined || failedCaseOf(run) !== undefined;
   const { first } = (run.verdict === 'invalid' && causeOfRun(run)) || {};
   const lead = [
     ...(first?.isDeparture ? [describeFinding(first)] : []),
-    ...openingSentences(run).filter((sentence) => !isTold || !told.includes(sentence)),
+    ...openingSentences(run).flatMap((sentence) => {
+      const [loss, rest] = lossApart(run.story ? [] : anomalies, sentence);
+      return [loss, isTold && told.includes(sentence) ? '' : rest].filter(Boolean);
+    }),
   ];
   return [...lead, ...describeReproduced(run, lead.join(' '))];
+}
+
+/** Takes a rename that a power failure has undone out of a text about faults, because it is the likeliest cause. */
+export function lossApart(anomalies: readonly Finding['anomaly'][], text: string): [loss: string, rest: string] {
+  const losses = anomalies.flatMap(({ circumstances: each }) => (each?.staleFiles?.length && each.losses) || []);
+  const { headline: loss } = splitHeadline(losses.find((each) => text.includes(each)) ?? '', Number.POSITIVE_INFINITY);
+  return [loss, loss ? text.replace(loss, '').replace('  ', ' ').trim() : text];
 }

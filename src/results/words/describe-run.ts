@@ -1,3 +1,4 @@
+import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { countEpisodes, hasScriptedScenarios, type RunRecord } from '../store/run-record.js';
 import { workloadNamesOf } from '../store/workload-choice.js';
@@ -23,6 +24,8 @@ export function faultSources(
 ): string[] {
   if (schedule?.scripts) return [`a schedule of ${count(schedule.scripts.length, 'script')}`];
   if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
+  const [{ name, options } = {}, ...others] = nemeses;
+  if (name === RAFT_STEPS && options?.name && others.length === 0) return [`the steps of ${options.name}`];
   const episodes = countEpisodes({ nemeses });
   const parts = episodes > 0 ? count(episodes, 'episode') : 'scripted scenarios';
   if (hasScriptedScenarios({ nemeses }))

@@ -37,11 +37,10 @@ export class LastNodeStatuses {
     const highest = [...this.reports.values()]
       .flatMap(until)
       .reduce((best, each) => (isAhead(each, best) ? each : best), own);
+    // Reports are samples, so the lack of a higher one does not show that no node was ahead.
     const beside =
-      highest.commitIndex > own.commitIndex
-        ? `${highest.node} had reported ${this.inWords(highest)}`
-        : 'no node had reported a higher commit index';
-    return `${node} last reported ${this.inWords(own)}; ${beside}.`;
+      highest.commitIndex > own.commitIndex ? `; ${highest.node} had reported ${this.inWords(highest)}` : '';
+    return `${node} last reported ${this.inWords(own)}${beside}.`;
   }
 
   /** "commit index 6 as leader in term 4 (at 5.260 s)" */

@@ -261,8 +261,8 @@ export class Timeline {
     });
     for (const each of document.querySelectorAll<HTMLElement>('[data-jump], [data-select]')) {
       each.addEventListener('click', () => {
-        const [fromUs = 0, toUs = 0] = (each.dataset.jump ?? '').split(',').map(Number);
-        this.open(this.eventList.find(each.dataset.select) ?? { ...this.timeHit((fromUs + toUs) / 2), fromUs, toUs });
+        const [fromUs = 0, toUs = 0, atUs = (fromUs + toUs) / 2] = (each.dataset.jump ?? '').split(',').map(Number);
+        this.open(this.eventList.find(each.dataset.select) ?? { ...this.timeHit(atUs), fromUs, toUs });
         this.scrollHere();
         canvas.focus({ preventScroll: true });
       });

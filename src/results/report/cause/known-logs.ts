@@ -93,11 +93,10 @@ export class KnownLogs {
       put(first + at, entry);
     }
     for (const { slot, epoch } of isRaft ? (facts.entries ?? []) : []) {
-      const known = own.get(slot);
-      put(slot, known && (known.epoch ?? epoch) === epoch ? Object.assign(known, { epoch }) : { epoch });
+      put(slot, withEpoch(own.get(slot), epoch));
       // The entries behind one of the leader's own term have that term too.
       for (let next = slot + 1; epoch === facts.epoch && next < first + values.length; next++)
-        Object.assign(own.get(next) ?? {}, { epoch });
+        put(next, withEpoch(own.get(next), epoch));
     }
     log.reach = Math.max(log.reach, first + values.length - 1);
   }
@@ -107,7 +106,7 @@ export class KnownLogs {
     const fits = (slot: number, epoch: Epoch) => compareEpochs(log.entries.get(slot)?.epoch ?? -1, epoch) === 0;
     const fromSlot = whole ? whole.upTo + 1 : (this.fromSlots.get(keyOf('', facts.epoch)) ?? Infinity);
     // Another last entry than the known one leaves the rest of the log unknown.
-    const isOther = whole && (to ? !entries.every(({ slot, epoch }) => fits(slot, epoch)) : isStart);
+    const isOther = whole && (to ? !entries.every(({ slot, epoch }) => fits(slot, epoch)) : isStart || facts.committed);
     const kept = entries.map(
       ({ slot, epoch }) => [slot, fits(slot, epoch) ? log.entries.get(slot) : { epoch }] as const,
     );
@@ -131,6 +130,10 @@ export class KnownLogs {
       for (const slot of proposals.keys()) if (slot <= last) take(slot);
     }
   }
+}
+
+function withEpoch(known: KnownEntry | undefined, epoch: Epoch): KnownEntry {
+  return known && (known.epoch ?? epoch) === epoch ? Object.assign(known, { epoch }) : { epoch };
 }
 
 function keyOf(node: NodeId, epoch: Epoch = 0): string {

@@ -65,9 +65,7 @@ function namedBy(
   const isOfPlace = ({ to, type, facts, isStart }: Statement): boolean =>
     place.startsWith('Send ')
       ? to !== undefined && type.split(' ')[0] === place.slice(5)
-      : !to && (isStart || (place === 'Append' ? facts.log : (facts.committed ?? facts.led)))
-        ? true
-        : false;
+      : !to && Boolean(isStart || (place === 'Append' ? facts.log : (facts.committed ?? facts.led)));
   const at = (isThen: (timeUs: number) => boolean, among: readonly string[]): Statement | undefined => {
     const own = all.filter(({ from, sentUs }) => among.includes(from) && isThen(sentUs));
     const handled = all.findLast(({ to = '', deliveredUs = -1 }) => among.includes(to) && isThen(deliveredUs));
@@ -75,7 +73,7 @@ function namedBy(
     const answer =
       handled?.facts.asked &&
       all.find((each) => each.from === handled.to && each.to === handled.from && request(all, each) === handled);
-    return own.find(isOfPlace) ?? (answer || own.find(({ to }) => !to)) ?? own[0] ?? handled;
+    return own.find(isOfPlace) ?? (answer || own.find(({ to, facts }) => !to && facts.log)) ?? own[0] ?? handled;
   };
   const evidence = story.flatMap((sentence) => {
     const [, time, node = ''] = /^(\d+\.\d{3} s): ([^\s,]+)/.exec(sentence) ?? [];
@@ -134,7 +132,7 @@ function support(all: readonly Statement[], statement: Statement): Statement[] {
     if (isFirst) found.push(...(own.length > 0 ? ofEach(own) : promises.slice(-1)));
   }
   const slot = reach(facts.committed);
-  if (slot > 0 && !earlier.some((each) => each.to === to && each.facts.committed?.upTo === slot)) {
+  if (slot > 0 && !facts.log && !earlier.some((each) => each.to === to && each.facts.committed?.upTo === slot)) {
     const covers = ({ facts: { accepted } }: Statement) => accepted?.slot === slot || (accepted?.upTo ?? -1) >= slot;
     found.push(...ofEach(arrived.filter((each) => covers(each) && (!facts.epoch || haveSameEpoch(each, statement)))));
   }

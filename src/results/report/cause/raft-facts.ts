@@ -64,17 +64,10 @@ function claimsOf(message: PartialMessage): Statement['facts'] {
 /** Undefined for a step that says nothing of logs, votes or leaders. */
 export function factsOfStep(step: PartialTraceEvent): Said | undefined {
   const said = (type: string, facts: Said['facts']): Said => ({ type, label: '', facts });
-  const endingIn = (from: number | undefined, entries: Entries | undefined): Said['facts'] =>
-    from === undefined || !entries
-      ? {}
-      : {
-          entries: termsFrom(from, entries),
-          log: { epoch: entries.at(-1)?.term ?? 0, upTo: from + entries.length - 1 },
-        };
   switch (step.name) {
     case 'InitState': {
       const { term, votedFor, snapshotIndex, snapshotTerm, log } = step;
-      const state = endingIn(snapshotIndex, log && [{ term: snapshotTerm }, ...log]);
+      const state = afterSnapshot(snapshotIndex, snapshotTerm, log);
       const vote = votedFor === undefined ? '' : `, with ${votedFor === null ? 'no vote' : `a vote for ${votedFor}`}`;
       const type = term === undefined ? 'restarts' : `restarts in term ${term}${vote}`;
       return { ...said(type, { epoch: term, ...state }), isStart: true };
@@ -84,7 +77,7 @@ export function factsOfStep(step: PartialTraceEvent): Said | undefined {
         ? said(`changes its log from index ${step.from} on`, { epoch: step.term, ...endingIn(step.from, step.entries) })
         : undefined;
     case 'InstallSnapshot':
-      return said('installs a snapshot', endingIn(step.index, step.log && [{ term: step.term }, ...step.log]));
+      return said('installs a snapshot', afterSnapshot(step.index, step.term, step.log));
     case 'UpdateTerm':
     case 'BecomeFollower':
     case 'BecomeCandidate':
@@ -103,6 +96,17 @@ export function factsOfStep(step: PartialTraceEvent): Said | undefined {
     default:
       return undefined;
   }
+}
+
+function endingIn(from: number, entries: Entries): Said['facts'] {
+  return {
+    entries: termsFrom(from, entries),
+    log: { epoch: entries.at(-1)?.term ?? 0, upTo: from + entries.length - 1 },
+  };
+}
+
+function afterSnapshot(upTo: number | undefined, term: number | undefined, log: Entries | undefined): Said['facts'] {
+  return upTo === undefined || !log ? {} : { ...endingIn(upTo, [{ term }, ...log]), committed: { upTo } };
 }
 
 function logUpTo(upTo: number | undefined, term: number | undefined): Said['facts'] {

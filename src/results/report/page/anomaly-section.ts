@@ -48,7 +48,7 @@ ${body(finding)}</details>`,
   );
   const isTold =
     view.run.story !== undefined ||
-    cause?.first.anomaly === first.anomaly ||
+    (cause && !cause.first.isDeparture) ||
     (view.crashLog && mainCrashOf(view.run)?.anomaly === first.anomaly);
   const unlisted = later.length - more.length;
   return html`<section id="anomaly" aria-labelledby="anomaly-heading">
@@ -91,7 +91,7 @@ function messagesAround(view: RunView, anomaly: Anomaly, rows: readonly number[]
   ].map((each) => ({ ...each, calls: clientCalls(view.operations, rows, each.exchange) }));
   return html`<details class="proof"><summary>Messages between the nodes</summary>
 ${messagesFigure(drawings, view, messageColours(view.traffic.messages))}
-<p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs}">Explore the messages on the timeline</button></p></details>`;
+<p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs},${exchange.momentUs}">Explore the messages on the timeline</button></p></details>`;
 }
 
 /** @param isTold whether a section above has told how it came about. The checker's steps are folded then. */

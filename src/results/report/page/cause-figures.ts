@@ -59,7 +59,7 @@ export const CAUSE_STYLE = `
 .beside { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 420px), 1fr)); gap: 12px 20px; align-items: start; margin-bottom: 12px; overflow-wrap: anywhere; }
 .beside figure { margin: 0; padding: 10px 12px; min-width: 0; print-color-adjust: exact; }
 .beside figcaption { margin-top: 8px; color: var(--muted); font-size: 12.5px; }
-.beside strong { color: var(--invalid); }
+.beside strong { display: inline-block; color: var(--invalid); }
 #case p, .chain p { margin: 0 0 4px; }
 .chain, .played, .sequence ol { margin: 0; padding: 0; list-style: none; }
 .chain li { padding: 0 0 6px 12px; border-left: 3px solid var(--line); }

@@ -23,8 +23,8 @@ export function causeSection(view: RunView): Markup | undefined {
 <ul class="played">${describeCaseSteps(failed, MOST_CASE_STEPS).map((step) => html`<li>${step}</li>`)}</ul></div>`;
   return html`<section id="cause" aria-labelledby="cause-heading">
 <h2 id="cause-heading">${cause ? 'The cause' : 'The steps that led here'}</h2>
-<div class="beside">${cause && chainOf(view, cause)}${ofCase}</div>
 ${pictures && html`<div class="beside">${logsFigure(pictures)}${sequenceFigure(pictures)}</div>`}
+<div class="beside">${cause && chainOf(view, cause)}${ofCase}</div>
 </section>`;
 }
 

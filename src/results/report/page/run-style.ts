@@ -73,7 +73,6 @@ main > .folded { padding: 0; }
 .lines li:not(.now, .chosen):hover { background: var(--faint); }
 .lines li button { flex: none; min-height: 24px; padding: 0 4px; border: 0; background: none; color: var(--muted); font-size: 11px; }
 .lines li code { min-width: 0; padding: 4px 0; font-size: 11px; white-space: pre-wrap; overflow-wrap: anywhere; }
-.messages li code { white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
 .lines .later { color: var(--muted); }
 .lines .now { align-items: center; padding-left: 12px; color: var(--accent); font-size: 11px; font-weight: 600; cursor: default; }
 .lines .now::after { content: ""; flex: 1; border-top: 2px solid; }

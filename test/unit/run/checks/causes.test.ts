@@ -117,7 +117,7 @@ describe('the last step of a story', () => {
       6,
       'commit index 6 as leader in term 4 (at 2.000 s); n2 had reported commit index 9 as leader in term 3 (at 1.000 s).',
     ],
-    [9, 'commit index 9 as leader in term 4 (at 2.000 s); no node had reported a higher commit index.'],
+    [9, 'commit index 9 as leader in term 4 (at 2.000 s).'],
   ])('tells that the node with the wrong answer stood at commit index %d', (commitIndex, told) => {
     const circumstances = new AnomalyAnnotator();
     const before = [status(1, 'n2', 'leader', 3, 9), status(2, 'n3', 'leader', 4, commitIndex)];
