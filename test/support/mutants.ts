@@ -31,6 +31,7 @@ export function runHint(
   { kill, name }: Mutant,
   seed: number,
   correct?: 'correct',
+  environment: Partial<Parameters<typeof executeRun>[1]> = {},
 ): Promise<RunRecord> {
   const nodes = kill.nodes ?? catalogue.systems.get(system)?.defaultNodes;
   const workload = parsePluginSpec('workload', kill.workload ?? 'register');
@@ -50,7 +51,7 @@ export function runHint(
   });
   const { signal } = new AbortController();
   const needsOnlyVerdict = !correct && !IS_NIGHTLY;
-  return executeRun(options, { catalogue, signal, onProgress: () => {}, needsOnlyVerdict });
+  return executeRun(options, { catalogue, signal, onProgress: () => {}, needsOnlyVerdict, ...environment });
 }
 
 /** Keeps one mutant for each hint. Without the bug, mutants that share a hint would repeat the same run. */

@@ -60,5 +60,6 @@ function departureBefore({ anomaly: violation }: Finding, run: Told): BrokenRule
 
 /** The sentence that quotes the rule. A refused step may be named after its theme, such as `PreVote`, and quote its own rule. */
 export function ruleSentenceOf({ anomaly }: BrokenRule): string | undefined {
+  if (anomaly.messages) return `${anomaly.kind}: ${anomaly.story.at(-1)}`;
   return quotedRuleOf(anomaly) ?? anomaly.story.find((sentence) => /^[A-Z]\w+ \([^)]*\): /.test(sentence));
 }

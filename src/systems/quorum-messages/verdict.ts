@@ -29,7 +29,7 @@ interface Reading {
   readonly facts: CheckResult['facts'] & { readonly judged: number };
 }
 
-const NEEDS_CHANGE = 'try --nemesis partition:target=leader';
+const NEEDS_CHANGE = 'try --nemesis partition:shape=isolate-leader';
 
 /** The unit of each rule's evidence, and why a run may have none. */
 const EVIDENCE: Readonly<Record<QuorumRule, readonly [unit: string, ifNone: string]>> = {

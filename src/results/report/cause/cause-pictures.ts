@@ -9,7 +9,8 @@ import { type Proof, proofOf } from './proof.js';
 import { readStatements } from './read-statements.js';
 import { lastSlotOf, type Statement, type Statements } from './statement.js';
 
-const MOST = { panels: 6, slots: 6 } as const;
+/** Ballots and zxids need wider columns than terms and indexes. */
+const MOST = { panels: 6, indexes: 6, slots: 4 } as const;
 
 /** `none`: the record shows no entry. `unknown`: the node may have one. */
 export type Cell = { readonly isCommitted: boolean } & (
@@ -71,7 +72,9 @@ export function picturesOf(
     const isCommitted = slot <= committedUpTo || committed.has(slot);
     if (epoch === undefined && value === undefined)
       return { kind: entries.has(slot) || slot <= reach ? 'unknown' : 'none', isCommitted };
-    const letter = value === undefined ? undefined : String.fromCharCode(97 + (valuesAt(slot).indexOf(value) % 26));
+    const values = valuesAt(slot);
+    const letter =
+      value === undefined || values.length < 2 ? undefined : String.fromCharCode(97 + values.indexOf(value));
     return { kind: 'entry', epoch: epoch === undefined ? undefined : showEpoch(epoch), value: letter, isCommitted };
   };
   const panels = moments.map(({ step, logs: own }) => ({
@@ -89,8 +92,19 @@ export function picturesOf(
     nodes,
     slots,
     panels: slots.length > 0 ? panels.filter((each, at) => each.breaks || !haveSameRows(each, panels[at - 1])) : [],
-    sequence: proof.statements.map((step) => ({ step, breaks: breaks(step) })),
+    sequence: proof.statements.map((step) => ({
+      step: statements.isRaft ? step : withEntries(step, slots, statements.words),
+      breaks: breaks(step),
+    })),
   };
+}
+
+/** Adds to a promise's label what it reports of the slots that are drawn. */
+function withEntries(step: Statement, slots: readonly number[], words: Statements['words']): Statement {
+  const reported = (step.facts.entries ?? [])
+    .filter(({ slot }) => slots.includes(slot))
+    .map(({ slot, epoch }) => `${words.slot} ${words.showSlot(slot)} from ${words.epoch} ${showEpoch(epoch)}`);
+  return reported.length > 0 ? { ...step, label: `${step.label}, with ${reported.join(', ')}` } : step;
 }
 
 function haveSameRows(one: LogPanel, other: LogPanel | undefined): boolean {
@@ -142,5 +156,7 @@ function slotsToDraw(moments: readonly { logs: KnownLog[] }[], proof: Proof, isR
   );
   const distance = (slot: number) => Math.abs(slot - (wanted[0] ?? held.at(-1) ?? 0));
   const near = held.toSorted((left, right) => distance(left) - distance(right));
-  return [...new Set([...wanted, ...near])].slice(0, MOST.slots).sort((left, right) => left - right);
+  return [...new Set([...wanted, ...near])]
+    .slice(0, isRaft ? MOST.indexes : MOST.slots)
+    .sort((left, right) => left - right);
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
-import { type FactMessage, showEpoch } from '../../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../../core/contracts/quorum-facts.js';
 import {
   describeFacts,
   QUORUM_MESSAGES,
@@ -139,13 +139,7 @@ function ofFacts(lines: readonly Line[], words: QuorumWords, cited: ReadonlySet<
     if (started)
       all.push({ id: -1, from: started, sentUs: timeUs, type: 'restarts', label: '', facts: {}, isStart: true });
     if (!facts || facts.isGuess) continue;
-    const reported = facts.entries
-      ?.slice(-3)
-      .map(({ slot, epoch }) => `${words.slot} ${words.showSlot(slot)} from ${words.epoch} ${showEpoch(epoch)}`);
-    const list = reported?.length
-      ? ` (${reported.length < (facts.entries?.length ?? 0) ? '…, ' : ''}${reported.join(', ')})`
-      : '';
-    const statement = { ...message, facts, label: describeFacts(facts, words).join(', ') + list };
+    const statement = { ...message, facts, label: describeFacts(facts, words).join(', ') };
     all.push(statement);
     byId.set(statement.id, statement);
   }

@@ -47,7 +47,7 @@ export function sequenceFigure({ nodes: all, sequence }: CausePictures): Markup 
 
 function arrivalOf({ to, sentUs, deliveredUs }: Statement): string {
   if (!to) return '';
-  if (deliveredUs === undefined) return ' (not seen to arrive)';
+  if (deliveredUs === undefined) return ' (no arrival seen)';
   return deliveredUs - sentUs > LATE_US ? ` (arrives at ${showTime(deliveredUs)})` : '';
 }
 

@@ -38,6 +38,7 @@ function chainOf(view: RunView, { first, effects }: Cause): Markup {
   const evidence = first.anomaly.story.filter(
     (each) => each !== ruleSentenceOf(first) && !each.startsWith('What happened'),
   );
-  const why = html`<p>${evidence.map((each) => each.split('\n', 1)[0]).join(' ')}</p>`;
+  const isDrawn = view.causePictures && first.anomaly.messages;
+  const why = isDrawn ? undefined : html`<p>${evidence.map((each) => each.split('\n', 1)[0]).join(' ')}</p>`;
   return html`<ul class="chain">${item(first, why)}${effects.map((each) => item(each))}</ul>`;
 }

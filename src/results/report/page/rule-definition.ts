@@ -1,7 +1,7 @@
 import { propertiesOfRun } from '../../properties/table.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { causeOfRun, ruleSentenceOf } from '../../story/cause.js';
-import { brokenRuleClause, quotedRuleOf, worstFindingsFirst } from '../../verdict/findings.js';
+import { brokenRuleClause, worstFindingsFirst } from '../../verdict/findings.js';
 import { html, type Markup } from './markup.js';
 import { definitionIdOf } from './properties-section.js';
 
@@ -11,7 +11,7 @@ export function ruleDefinition(run: RunRecord): Markup | undefined {
   if (!worst || brokenRuleClause(worst.anomaly) === '') return undefined;
   const { kind } = worst.anomaly;
   const ofStep = ruleSentenceOf(worst);
-  const definition = quotedRuleOf(worst.anomaly)?.slice(kind.length) ?? (ofStep && ` includes ${ofStep}`);
+  const definition = ofStep && (/^\w+/.exec(ofStep)?.[0] === kind ? ofStep.slice(kind.length) : ` includes ${ofStep}`);
   if (definition === undefined) return undefined;
   const property = propertiesOfRun(run).find(({ violations }) => violations.includes(kind));
   const name = property ? html`<a href="#${definitionIdOf(property)}">${kind}</a>` : kind;

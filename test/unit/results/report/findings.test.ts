@@ -53,10 +53,10 @@ describe('a run', () => {
     expect(firstFailureOf({ checks })?.rule).toBe(seconds === 1 ? 'panic' : 'stale-read');
   });
 
-  it('leads with a wrong answer, and then tells the rule that was broken before it', () => {
+  it('leads with the rule that broke first, and then tells the wrong answer that followed', () => {
     const checks = [check('raft-safety', 'invalid', [commit]), check('linearizability', 'invalid', [stale])];
     expect(openingSentences({ verdict: 'invalid', checks }).join(' ')).toMatch(
-      /^Process 3 read .* breaks CommitQuorum\.$/,
+      /^At 1.000 s, .* breaks CommitQuorum\. 49.00 s later: process 3 read /,
     );
   });
 });

@@ -1,0 +1,202 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { CheckResult } from '../../../../src/core/contracts/checker.js';
+import type { QuorumFacts, QuorumProtocol } from '../../../../src/core/contracts/quorum-facts.js';
+import { type CausePictures, readCausePictures } from '../../../../src/results/report/cause/cause-pictures.js';
+import { logsFigure, sequenceFigure } from '../../../../src/results/report/page/cause-figures.js';
+import { causeOfRun } from '../../../../src/results/story/cause.js';
+import { describeCaseSteps, describeFailedCase, failedCaseOf } from '../../../../src/results/story/failed-case.js';
+import { stepsByImportance } from '../../../../src/results/story/key-steps.js';
+import { openingSentencesOf } from '../../../../src/results/words/describe-reproduced.js';
+import { casesOf } from '../../../../src/run/faults/steps/results.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'assay-cause-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+type Sent = readonly [link: string, facts: QuorumFacts<number>, isLost?: 'lost'];
+const NODES = ['n1', 'n2', 'n3'];
+
+const anomaly = (kind: string, seconds: number, more = {}) => ({
+  ...{ kind, title: `${kind} happened`, story: [], operations: [], fromUs: seconds * 1e6, toUs: seconds * 1e6 },
+  ...more,
+});
+const invalid = (anomalies: CheckResult['anomalies'], more = {}): CheckResult[] => [
+  { checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies, ...more },
+];
+
+/** One message a second. The last one breaks a rule. */
+async function draw(protocol: QuorumProtocol, messages: readonly Sent[], ids = [...messages.keys()], type = 'M') {
+  const lines = messages.flatMap(([[from, to], facts, isLost], id) => [
+    { id, from: `n${from}`, to: `n${to}`, sentUs: id * 1e6, type, facts },
+    ...(isLost ? [] : [{ delivered: id, timeUs: id * 1e6 + 1 }]),
+  ]);
+  writeFileSync(join(folder, 'quorum-messages.ndjson'), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+  const first = { checker: 'c', anomaly: anomaly('Rule', messages.length - 1, { messages: { protocol, ids } }) };
+  return (await readCausePictures(folder, NODES, { first, effects: [] })) as CausePictures;
+}
+
+/** The last panel. `-`: no entry, `!`: committed. */
+function lastLogs({ panels }: CausePictures): string[] | undefined {
+  return panels.at(-1)?.rows.map(({ cells }) =>
+    cells
+      .map((cell) => {
+        const text = cell.kind === 'entry' ? `${cell.epoch}${cell.value ?? ''}` : cell.kind === 'none' ? '-' : '?';
+        return cell.isCommitted ? `${text}!` : text;
+      })
+      .join(' '),
+  );
+}
+
+const propose = (epoch: number, value: number, slot = 1) => ({ epoch, proposed: { slot, values: [value] } });
+
+describe('the picture of the logs', () => {
+  it.each<[string, Sent[], string[]]>([
+    ['a lost proposal leaves no entry', [['12', propose(1, 7), 'lost']], ['1', '-', '-']],
+    [
+      'an entry that has arrived is unknown until it is acknowledged',
+      [
+        ['12', propose(1, 7)],
+        ['13', propose(1, 7)],
+        ['31', { epoch: 1, accepted: { slot: 1 } }],
+      ],
+      ['1', '?', '1'],
+    ],
+    [
+      'two values for a slot get letters, and only the node that says so has committed',
+      [
+        ['12', propose(1, 7)],
+        ['21', { epoch: 1, accepted: { slot: 1 } }],
+        ['12', { committed: { slot: 1 } }],
+        ['31', propose(2, 8), 'lost'],
+      ],
+      ['1a!', '1a', '2b'],
+    ],
+    [
+      'a promise that leaves an entry out removes it',
+      [
+        ['12', propose(1, 7)],
+        ['21', { epoch: 1, accepted: { slot: 1 } }],
+        ['32', { epoch: 2, asked: true, fromSlot: 1 }],
+        ['23', { epoch: 2, promised: true, entries: [] }],
+      ],
+      ['1', '-', '-'],
+    ],
+    [
+      'guesses and other instances are left out',
+      [
+        ['21', { ...propose(3, 9), isGuess: true }],
+        ['31', { ...propose(2, 8), instance: 2 }],
+        ['12', propose(1, 7), 'lost'],
+      ],
+      ['1', '-', '-'],
+    ],
+  ])('shows that %s', async (_, messages, logs) => {
+    expect(lastLogs(await draw('paxos', messages))).toEqual(logs);
+  });
+
+  it('has the zxids of Zab, and nothing between two epochs', async () => {
+    const [first, second] = [2 ** 32 + 1, 2 ** 33 + 1];
+    const pictures = await draw('zab', [
+      ['12', propose(1, 7, first)],
+      ['21', { epoch: 1, accepted: { upTo: first } }],
+      ['23', propose(2, 8, second)],
+      ['32', { epoch: 2, accepted: { upTo: second } }],
+    ]);
+    expect(lastLogs(pictures)).toEqual(['1 -', '1 2', '? 2']);
+    expect(logsFigure(pictures)?.text).toMatch(/zxid.*0x100000001.*0x200000001/);
+  });
+});
+
+describe('the sequence diagram', () => {
+  it('has the cited messages with their requests, and no others', async () => {
+    const messages: Sent[] = [
+      ['13', propose(1, 6, 2)],
+      ['12', propose(1, 7)],
+      ['13', { epoch: 1 }],
+      ['21', { epoch: 1, accepted: { slot: 1 } }],
+    ];
+    const { sequence } = await draw('paxos', messages, [3]);
+    expect(sequence.map(({ step, breaks }) => [step.label, breaks])).toEqual([
+      ['proposes slot 1 in ballot 1', undefined],
+      ['accepts slot 1 in ballot 1', 'Rule'],
+    ]);
+  });
+
+  it('has at most twelve, among them the one that breaks the rule, and escapes their types', async () => {
+    const messages = Array.from({ length: 30 }, (_, at): Sent => ['12', propose(1, at, at)]);
+    const pictures = await draw('paxos', messages, undefined, '<img>');
+    expect([pictures.sequence.length, pictures.sequence.at(-1)?.breaks]).toEqual([12, 'Rule']);
+    expect(sequenceFigure(pictures).text + logsFigure(pictures)?.text).not.toContain('<img>');
+  });
+
+  it('is left out if the file is gone', async () => {
+    const first = { checker: 'raft-safety', anomaly: anomaly('Rule', 1, { nodes: ['n1'] }) };
+    expect(await readCausePictures(folder, NODES, { first, effects: [] })).toBeUndefined();
+  });
+});
+
+describe('the cause of a run', () => {
+  const lost = anomaly('lost-write', 12, { operations: [{ process: 0, invokeUs: 0 }] });
+  const kindsOf = (checks: CheckResult[]) => {
+    const cause = causeOfRun({ checks });
+    return cause && [cause.first, ...cause.effects].map((each) => each.anomaly.kind);
+  };
+
+  it('is followed by the rules that broke before the harm', () => {
+    const rules = [anomaly('First', 10), anomaly('SameStep', 10), anomaly('Next', 11), anomaly('Later', 13)];
+    expect(kindsOf(invalid([lost, ...rules]))).toEqual(['First', 'Next', 'lost-write']);
+    expect(kindsOf(invalid([lost, anomaly('Later', 13)]))).toBeUndefined();
+  });
+
+  it.each([
+    [9, ['Departure', 'Rule']],
+    [1, ['Rule']],
+    [11, ['Rule']],
+  ])('is a departure at %d s only if that came shortly before the violation', (seconds, kinds) => {
+    const marked = [anomaly('Departure', seconds, { reason: 'no-safety-property' })];
+    expect(kindsOf(invalid([anomaly('Rule', 10)], { marked }))).toEqual(kinds);
+  });
+});
+
+describe('a failed case', () => {
+  const steps = [
+    { text: 'S1 commits 1 with S2', timeUs: 1e6 },
+    { text: 'S2 has refused S3', timeUs: 2e6, isStalled: true },
+  ];
+  const script = { name: 'shorter-log', attempts: [steps], casts: [['n3', 'n1', 'n2']], elections: 1 };
+  const losses = 'The disk of n2 lost the rename to db.';
+  const circumstances = { faults: `No fault was active. ${losses}`, losses, staleFiles: ['db'] };
+  const renamed = invalid([anomaly('replicas-differ', 3, { circumstances })]);
+
+  it('has its rule, and its steps with the real nodes', () => {
+    const failed = failedCaseOf({ cases: casesOf([script], invalid([anomaly('Rule', 3)])) });
+    expect(failed && [describeFailedCase(failed), ...describeCaseSteps(failed, 9)]).toEqual([
+      expect.stringMatching(/^The case shorter-log \(§5.4.1\) failed. Its rule: A node refuses/),
+      '1.000 s: n3 commits 1 with n1',
+      '2.000 s: n1 has refused n2 (this did not happen)',
+    ]);
+  });
+
+  it('is not blamed for a lost rename, unless a witness has seen a wrong decision', () => {
+    expect(casesOf([script], renamed)[0]?.isUnrelated).toBe(true);
+    const outcome = { result: 'not-reached', departure: 'S2 has refused S3' } as const;
+    expect(casesOf([{ ...script, outcome }], renamed)[0]?.isUnrelated).toBeUndefined();
+  });
+
+  it('gives a lost rename a sentence of its own', () => {
+    const cases = casesOf([script], renamed);
+    expect(openingSentencesOf({ verdict: 'invalid', checks: renamed, cases }).slice(1)).toEqual([losses]);
+  });
+});
+
+it('a short screen prefers steps with a time to general sentences', () => {
+  const story = [
+    '1.000 s: n1 had 5.',
+    '2.000 s: n2 had 6.',
+    'Equal entries give equal states.',
+    'In the end, they differ.',
+  ];
+  expect(stepsByImportance(story)).toEqual([3, 1, 0, 2]);
+});
