@@ -11,6 +11,8 @@ interface Spread {
   readonly index: number;
   readonly term: number;
   readonly configuration?: Configuration | undefined;
+  /** The node that had it first. A faulty follower may put an entry where its leader has none. */
+  readonly origin: NodeId;
   readonly reached: Set<NodeId>;
   /** The nodes that had an entry of another term at this index, each with that term. */
   readonly replaced: Map<NodeId, number>;
@@ -125,7 +127,7 @@ function append(event: Extract<TraceEvent, { name: 'Append' }>, log: number[], u
     const before = log[index];
     log[index] = term;
     if (under === undefined || before === term) continue;
-    const fresh: Spread = { timeUs, index, term, configuration, reached: new Set(), replaced: new Map() };
+    const fresh: Spread = { timeUs, index, term, origin: node, configuration, reached: new Set(), replaced: new Map() };
     const spread = getOrAdd(under.entries, index, () => fresh);
     if (node !== under.leader) spread.reached.add(node);
     if (before !== undefined) spread.replaced.set(node, before);
@@ -141,6 +143,7 @@ function entryEvents(
   const fate = (entry: Spread) =>
     JSON.stringify([
       entry.term,
+      entry.term === term && entry.origin,
       listNodes(entry.reached),
       [...entry.replaced].sort(),
       isCommitted(entry),
@@ -160,12 +163,17 @@ function entryEvents(
     const which =
       describeNumbers('entry', 'entries', first.index, last.index) + (configuration ? membersIn(configuration) : '');
     const spreads =
-      first.term === term
-        ? `${leader} appends ${which}, which ${reach} ${listNodes(reached) || 'no other node'}`
-        : `${leader} copies ${which} of term ${first.term} to ${listNodes(reached)}`;
+      first.term !== term
+        ? `${leader} copies ${which} of term ${first.term} to ${listNodes(reached)}`
+        : first.origin === leader
+          ? `${leader} appends ${which}, which ${reach} ${listNodes(reached) || 'no other node'}`
+          : `${first.origin} stores ${which} of term ${term}`;
     const terms = enumerated([...new Set(replaced.values())].map(String));
     const replaces = replaced.size > 0 ? `, replacing what ${listNodes(replaced.keys())} had from term ${terms}` : '';
-    return { timeUs, text: `${spreads}${replaces}${isCommitted(first) ? `, and commits ${them}` : ''}` };
+    return {
+      timeUs,
+      text: `${spreads}${replaces}${isCommitted(first) ? `, and ${spreads.startsWith(`${leader} `) ? '' : `${leader} `}commits ${them}` : ''}`,
+    };
   });
 }
 

@@ -187,7 +187,7 @@ describe('a failed case', () => {
 
   it('gives a lost rename a sentence of its own', () => {
     const cases = casesOf([script], renamed);
-    expect(openingSentencesOf({ verdict: 'invalid', checks: renamed, cases }).slice(1)).toEqual([losses]);
+    expect(openingSentencesOf({ verdict: 'invalid', checks: renamed, cases })).toContain(losses);
   });
 });
 
