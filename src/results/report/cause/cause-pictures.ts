@@ -91,7 +91,9 @@ export function picturesOf(
     words: statements.words,
     nodes,
     slots,
-    panels: slots.length > 0 ? panels.filter((each, at) => each.breaks || !haveSameRows(each, panels[at - 1])) : [],
+    panels: panels
+      .filter(({ rows }) => rows.some(({ cells }) => cells.some(({ kind }) => kind === 'entry')))
+      .filter((each, at, drawn) => each.breaks || !haveSameRows(each, drawn[at - 1])),
     sequence: proof.statements.map((step) => ({
       step: statements.isRaft ? step : withEntries(step, slots, statements.words),
       breaks: breaks(step),

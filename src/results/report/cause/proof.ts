@@ -81,7 +81,10 @@ function namedBy(
     if (!time || time === showTime(atUs)) return [];
     return at((timeUs) => Math.abs(timeUs - roughUs) <= 500, [node]) ?? [];
   });
-  return { broke: at((timeUs) => timeUs === atUs, nodes), evidence };
+  return {
+    broke: at((timeUs) => timeUs === atUs, nodes),
+    evidence: evidence.filter(({ facts }) => facts.led !== false),
+  };
 }
 
 function haveSameEpoch({ facts: one }: Statement, { facts: other }: Statement): boolean {
@@ -135,6 +138,11 @@ function support(all: readonly Statement[], statement: Statement): Statement[] {
   if (slot > 0 && !facts.log && !earlier.some((each) => each.to === to && each.facts.committed?.upTo === slot)) {
     const covers = ({ facts: { accepted } }: Statement) => accepted?.slot === slot || (accepted?.upTo ?? -1) >= slot;
     found.push(...ofEach(arrived.filter((each) => covers(each) && (!facts.epoch || haveSameEpoch(each, statement)))));
+    // A leader may have counted a late acknowledgement from an earlier epoch.
+    const ledUs = earlier.find((each) => each.facts.led && haveSameEpoch(each, statement))?.sentUs ?? Infinity;
+    found.push(
+      arrived.findLast((each) => covers(each) && !haveSameEpoch(each, statement) && (each.deliveredUs ?? 0) > ledUs),
+    );
   }
   // A step follows the message that its node handles at that time.
   if (!to) found.push(arrived.findLast(({ deliveredUs }) => deliveredUs === sentUs));

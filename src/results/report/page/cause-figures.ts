@@ -69,13 +69,14 @@ export const CAUSE_STYLE = `
 .logs table { width: 100%; border-collapse: collapse; break-inside: avoid; }
 .logs caption { padding-bottom: 2px; font-size: 13px; line-height: 1.35; text-align: left; }
 .logs :is(th, td) { padding: 2px 1px; border: 0; font: 11.5px/1.2 var(--mono); letter-spacing: 0; text-align: center; text-transform: none; vertical-align: middle; }
-.logs tr > :is(:first-child, :last-child) { width: 1%; padding-inline: 3px; white-space: nowrap; text-align: left; }
+.logs th[scope="col"] { width: 40px; }
+.logs tr > :is(:first-child, :last-child) { padding-inline: 3px; white-space: nowrap; text-align: left; }
+.logs tr > th:last-child { width: auto; }
 .logs .gap { padding-left: 8px; }
-.logs span { display: block; min-width: 22px; height: 22px; border-radius: 3px; font-weight: 600; line-height: 20px; white-space: nowrap; border: 1px solid transparent; }
+.logs span { display: block; min-width: 22px; height: 22px; margin-bottom: 3px; border-radius: 3px; font-weight: 600; line-height: 20px; white-space: nowrap; border: 1px solid transparent; }
 .logs .entry span { border-color: var(--hue, var(--muted)); background: color-mix(in srgb, var(--hue, var(--panel)) 35%, var(--panel)); }
 .logs .unknown span { border: 1px dashed var(--muted); color: var(--muted); font-weight: 400; }
-.logs .committed span { margin-bottom: 3px; box-shadow: 0 3px 0 var(--ink); }
-.logs td:not(.committed) span { margin-bottom: 3px; }
+.logs .committed span { box-shadow: 0 3px 0 var(--ink); }
 ${Array.from({ length: COLOURS }, (_, at) => `.logs .e${at + 1} { --hue: var(--node-${at + 1}); }`).join(' ')}
 .sequence > p { display: flex; margin: 0; text-align: center; }
 .sequence > p b { flex: 1; }
