@@ -69,9 +69,9 @@ export const CAUSE_STYLE = `
 .logs table { width: 100%; border-collapse: collapse; break-inside: avoid; }
 .logs caption { padding-bottom: 2px; font-size: 13px; line-height: 1.35; text-align: left; }
 .logs :is(th, td) { padding: 2px 1px; border: 0; font: 11.5px/1.2 var(--mono); letter-spacing: 0; text-align: center; text-transform: none; vertical-align: middle; }
-.logs th[scope="col"] { width: 40px; }
+.logs :where(th[scope="col"]) { width: 40px; }
 .logs tr > :is(:first-child, :last-child) { padding-inline: 3px; white-space: nowrap; text-align: left; }
-.logs tr > th:last-child { width: auto; }
+.logs tr > :last-child { width: auto; padding-left: 8px; }
 .logs .gap { padding-left: 8px; }
 .logs span { display: block; min-width: 22px; height: 22px; margin-bottom: 3px; border-radius: 3px; font-weight: 600; line-height: 20px; white-space: nowrap; border: 1px solid transparent; }
 .logs .entry span { border-color: var(--hue, var(--muted)); background: color-mix(in srgb, var(--hue, var(--panel)) 35%, var(--panel)); }
