@@ -1,6 +1,5 @@
 // What has become of a run's scripts, given what its checks have found.
 
-import { CRASHES_CHECK } from '../../../checkers/crashes.js';
 import { EVIDENCE_CHECK } from '../../../checkers/evidence/evidence.js';
 import type { CheckResult } from '../../../core/contracts/checker.js';
 import { count } from '../../../core/kernel/count.js';
@@ -51,14 +50,12 @@ export function casesOf(scripts: readonly PlayedScript[], checks: RunRecord['che
 }
 
 /**
- * Whether the violations have another explanation than the case's rule: a crash, or a file that a power failure has
+ * Whether the violations have another explanation than the case's rule: a file that a power failure has
  * replaced by an older one. A witness's word, or a broken rule of Raft, outweighs that.
  */
 function isUnrelated({ outcome }: PlayedScript, findings: readonly Finding[]): boolean {
   if (outcome?.departure || findings.slice(0, 1).some(({ anomaly }) => isRule(anomaly.kind))) return false;
-  return findings.some(
-    ({ checker, anomaly }, at) => (at === 0 && checker === CRASHES_CHECK) || anomaly.circumstances?.staleFiles?.length,
-  );
+  return findings.some(({ anomaly }) => anomaly.circumstances?.staleFiles?.length);
 }
 
 /**
