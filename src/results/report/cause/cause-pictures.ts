@@ -2,11 +2,9 @@
 import { showEpoch } from '../../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { BrokenRule, Cause } from '../../story/cause.js';
-import { isWrongAnswer, provenAtUs } from '../../verdict/findings.js';
+import type { BrokenRule } from '../../story/cause.js';
 import { type KnownLog, KnownLogs } from './known-logs.js';
 import { type Proof, proofOf } from './proof.js';
-import { readStatements } from './read-statements.js';
 import { lastSlotOf, type Statement, type Statements } from './statement.js';
 
 /** Ballots and zxids need wider columns than terms and indexes. */
@@ -39,18 +37,6 @@ export interface CausePictures {
   readonly slots: readonly number[];
   readonly panels: readonly LogPanel[];
   readonly sequence: readonly { readonly step: Statement; readonly breaks: string | undefined }[];
-}
-
-/** Undefined if the run's files have no facts about the first broken rule. */
-export async function readCausePictures(
-  folder: string,
-  nodes: readonly NodeId[],
-  { first, effects }: Cause,
-): Promise<CausePictures | undefined> {
-  const rules = [first, ...effects.filter((each) => !isWrongAnswer(each))];
-  const untilUs: Micros = provenAtUs((rules.at(-1) as BrokenRule).anomaly);
-  const statements = Number.isFinite(untilUs) ? await readStatements(folder, first, untilUs) : undefined;
-  return statements && picturesOf(statements, nodes, rules);
 }
 
 export function picturesOf(

@@ -1,13 +1,14 @@
 // Chooses the few statements that prove a broken rule.
+
+import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
 import { compareEpochs } from '../../../core/contracts/quorum-facts.js';
 import { groupBy } from '../../../core/kernel/maps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { BrokenRule } from '../../story/cause.js';
 import { provenAtUs } from '../../verdict/findings.js';
-import { citedBy } from './read-statements.js';
 import { lastSlotOf, type Statement } from './statement.js';
 
-export const MOST_MESSAGES = 12;
+const MOST_MESSAGES = 12;
 
 export interface Proof {
   /** In the order of time. */
@@ -48,6 +49,12 @@ export function proofOf(all: readonly Statement[], rules: readonly BrokenRule[])
     );
   }
   return { statements: all.filter((each) => chosen.has(each)), named, breaking };
+}
+
+/** The lines of its file, or the numbers of the messages, that a finding cites. */
+export function citedBy({ checker, anomaly }: BrokenRule): readonly number[] {
+  if (checker !== RAFT_MESSAGES) return anomaly.messages?.ids ?? [];
+  return [...anomaly.story.join(' ').matchAll(/\bline (\d+)/g)].map(([, number]) => Number(number));
 }
 
 /** A check of messages cites them. A check of a trace names nodes and times. */

@@ -9,16 +9,19 @@ import {
 } from '../../../core/contracts/quorum-properties.js';
 import { type PartialTraceEvent, raftMessageSchema } from '../../../core/history/raft/schema.js';
 import { AssayError } from '../../../core/kernel/errors.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { readLineBatches } from '../../../core/reading/line-reader.js';
 import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { TRACE_FILE } from '../../store/results.js';
-import type { BrokenRule } from '../../story/cause.js';
-import { provenAtUs } from '../../verdict/findings.js';
+import type { BrokenRule, Cause } from '../../story/cause.js';
+import { isWrongAnswer, provenAtUs } from '../../verdict/findings.js';
 import { pairArrivals } from '../messages/pair-arrivals.js';
 import { NearestItems } from '../run-view/nearest.js';
+import { type CausePictures, picturesOf } from './cause-pictures.js';
+import { citedBy } from './proof.js';
 import { factsOfMessage, factsOfStep, RAFT_WORDS } from './raft-facts.js';
 import type { Statement, Statements } from './statement.js';
 
@@ -32,10 +35,16 @@ interface Line {
   readonly timeUs: Micros;
 }
 
-/** The lines of its file, or the numbers of the messages, that a finding cites. */
-export function citedBy({ checker, anomaly }: BrokenRule): readonly number[] {
-  if (checker !== RAFT_MESSAGES) return anomaly.messages?.ids ?? [];
-  return [...anomaly.story.join(' ').matchAll(/\bline (\d+)/g)].map(([, number]) => Number(number));
+/** Undefined if the run's files have no facts about the first broken rule. */
+export async function readCausePictures(
+  folder: string,
+  nodes: readonly NodeId[],
+  { first, effects }: Cause,
+): Promise<CausePictures | undefined> {
+  const rules = [first, ...effects.filter((each) => !isWrongAnswer(each))];
+  const untilUs: Micros = provenAtUs((rules.at(-1) as BrokenRule).anomaly);
+  const statements = Number.isFinite(untilUs) ? await readStatements(folder, first, untilUs) : undefined;
+  return statements && picturesOf(statements, nodes, rules);
 }
 
 /** The statements around a broken rule, until a second after `untilUs`. Undefined if its check has no facts. */

@@ -12,7 +12,7 @@ import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { countClientProcesses, type RunRecord } from '../../store/run-record.js';
 import { readUnusual } from '../../store/unusual-file.js';
 import { causeOfRun } from '../../story/cause.js';
-import { readCausePictures } from '../cause/cause-pictures.js';
+import { readCausePictures } from '../cause/read-statements.js';
 import { ineffectiveByzantineTimes } from '../fault-effect.js';
 import { messageFileOf } from '../messages/message-file.js';
 import { readTraffic } from '../messages/read-traffic.js';
