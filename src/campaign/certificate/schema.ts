@@ -61,7 +61,9 @@ export const certificateSchema = z
       .describe('What holds, and on how much evidence. Absent in certificates of older versions.'),
     conformance: suiteSchema
       .optional()
-      .describe('The cases of the conformance suite. Only for Raft, and absent in certificates of older versions.'),
+      .describe(
+        'The cases of the conformance suite. Only for quorum protocols, and absent in certificates of older versions.',
+      ),
     caveats: z
       .array(z.string())
       .optional()

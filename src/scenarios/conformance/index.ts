@@ -57,8 +57,10 @@ export const CONFORMANCE_CASES = cheapestFirst(OF_RAFT);
 /** Those of all protocols. A case that Raft shares with others is there twice, by one name. */
 export const ALL_CASES: readonly ConformanceCase[] = [...CONFORMANCE_CASES, ...cheapestFirst(quorumCases(OF_RAFT))];
 
-/** One case of each name. */
-export const NAMED_CASES = ALL_CASES.filter((each) => ALL_CASES.find(({ name }) => name === each.name) === each);
+/** One case of each name. One that Raft lacks names its protocols in place of a section. */
+export const NAMED_CASES = ALL_CASES.filter((each) => ALL_CASES.find(({ name }) => name === each.name) === each).map(
+  (each) => (each.protocols ? { ...each, section: `only for ${each.protocols.join(' and ')}` } : each),
+);
 
 /** @param faults the kinds of fault that the cluster may have */
 export function stepsOfCase(

@@ -1,7 +1,12 @@
 // The cases of Paxos, Zab and Viewstamped Replication. Most are Raft's, under the rules of `spec/quorum`.
 import { type CaseDefinition, serves, UNANNOUNCED } from './case.js';
 
-type Own = Pick<CaseDefinition, 'rule' | 'properties'> & Partial<CaseDefinition>;
+interface Own
+  extends Pick<CaseDefinition, 'rule' | 'properties'>,
+    Partial<Omit<CaseDefinition, 'rule' | 'properties'>> {
+  /** What differs for Zab, which always elects the node with the best log. */
+  readonly ofZab?: Partial<CaseDefinition>;
+}
 
 /** Each epoch of Zab has connections of its own, so no message arrives in a later one. */
 const NOT_ZAB = ['paxos', 'vsr'] as const;
@@ -24,6 +29,12 @@ const promisedBefore = (crash: string) => ({
   script: `S1 pauses; S2 is elected by S3!; ${crash}; S1 resumes; write 1 at S1; S1 offers its log to S3; S3 has rejected S1
            then; S1 commits 1 with S3; S2 commits 1 with S3; read at S2 with S3`,
 });
+
+/** S1 has the longer log, and S3 that of the later epoch. */
+const RIVAL_LOGS =
+  'write 3 at S1; S2 or S3 is elected; S2 commits 1 with S3; write 1 at S2; S2 replicates to S3; the clients give up!';
+
+const READ_AT_DEPOSED = 'S1 pauses; S2 or S3 is elected; S2 commits 1 with S3; read at S1; S1 resumes!; read at S1';
 
 const LATE_ENTRY = row('PromiseKept', 'accepts-old-ballots', 'A node accepts no proposal of an earlier epoch.', {
   protocols: NOT_ZAB,
@@ -69,20 +80,19 @@ const CASES: Readonly<Record<string, Own>> = {
     'acceptance-unsynced',
     'A node accepts no value that it is still syncing.',
   ),
-  'shorter-log': row(
-    'ChosenKept',
-    'proposes-own-value',
-    'A new leader gets a chosen value that it lacks.',
-    keptBy('S2', ''),
-  ),
+  'shorter-log': row('ChosenKept', 'proposes-own-value', 'A new leader gets a chosen value that it lacks.', {
+    script: `${UNANNOUNCED}; ${serves('S3', 'S2')}`,
+    ofZab: { rule: 'A node that lacks a chosen value is not elected.', ...keptBy('S2', '') },
+  }),
   'new-leader-keeps-entries': row(
     'ChosenKept',
     'ignores-own-acceptances',
     'A new leader keeps what only it has accepted.',
   ),
   'longer-older-log': row('ChosenKept', 'takes-lowest-ballot', 'A new leader takes the value of the latest epoch.', {
-    script: `write 3 at S1; S2 or S3 is elected; S2 commits 1 with S3; write 1 at S2; S2 replicates to S3; the clients give up!
-             ${takesOver('S1', 'S3')}`,
+    properties: ['ChosenKept', 'Agreement'],
+    script: `${RIVAL_LOGS}; ${serves('S1', 'S3')}`,
+    ofZab: { script: `${RIVAL_LOGS}; ${takesOver('S1', 'S3')}` },
   }),
   'commit-alone': row('CommitQuorum', 'commits-alone', 'A leader commits nothing that only it has accepted.'),
   'commit-by-half': row(
@@ -101,7 +111,9 @@ const CASES: Readonly<Record<string, Own>> = {
              S1 is elected by S4 and S5; release!; S1 replicates to S4; S1 has committed nothing`,
     },
   ),
-  'minority-of-the-votes': row('ElectionQuorum', 'counts-promises-twice', 'Two of five nodes elect no leader.'),
+  'minority-of-the-votes': row('ElectionQuorum', 'counts-promises-twice', 'Two of five nodes elect no leader.', {
+    properties: ['ElectionQuorum', 'OneLeader'],
+  }),
   'late-vote-at-candidate': row(
     'ElectionQuorum',
     'counts-old-promises',
@@ -118,13 +130,15 @@ const CASES: Readonly<Record<string, Own>> = {
     'reads-locally',
     'A leader confirms that it still leads before it answers a read.',
     {
-      script: `S1 pauses; S2 or S3 is elected; S2 commits 1 with S3; read at S1; S1 resumes!; read at S1; S1 was behind`,
+      script: `${READ_AT_DEPOSED}; S1 still leads`,
+      // Zab's pings name no epoch.
+      ofZab: { script: `${READ_AT_DEPOSED}; S1 was behind` },
     },
   ),
   'read-with-minority': row('Linearizability', 'reads-locally', 'Two of five nodes do not confirm a read.'),
   hole: row('ChosenKept', 'stops-at-hole', 'A new leader keeps the values behind a hole.', {
     protocols: ['paxos'],
-    script: `S1 leaves a hole in the log of S2!; ${takesOver('S3', 'S2')}; then; S3 commits 3 with S2`,
+    script: `S1 leaves a hole in the log of S2!; S3 or S2 is elected; S3 commits 3 with S2; read at S3 with S2; S3 has answered the read`,
   }),
   'acceptance-without-promise': row('PromiseKept', 'accepting-keeps-promise', 'To accept a ballot is to promise it.', {
     protocols: ['paxos'],
@@ -140,7 +154,7 @@ const CASES: Readonly<Record<string, Own>> = {
     {
       protocols: ['paxos'],
       script: ['hold the syncs of S1; write 1 at S1; S1 loses power!', 'write 1 at S1; S1 crashes!'].map(
-        (crash) => `${crash}; S1 restarts; ${takesOver('S1', 'S3')}`,
+        (crash) => `${crash}; S1 restarts; ${serves('S1', 'S3')}`,
       ),
     },
   ),
@@ -169,16 +183,31 @@ const OF_ZAB = Object.entries(STAGES).flatMap(([stage, until]): [string, Own][] 
     `${name}-${stage}`,
     row('ChosenKept', '', `Chosen values survive ${what} once ${until}.`, {
       protocols: ['zab'],
+      ...(`${name}-${stage}` === 'crash-at-promise' && { properties: ['ChosenKept', 'PromiseKept'] as const }),
       script: ways.map((way) => `${way}; ${takesOver('S3', 'S1')}`),
     }),
   ]);
 });
 
 export function quorumCases(ofRaft: readonly CaseDefinition[]): CaseDefinition[] {
-  return [...Object.entries(CASES), ...OF_ZAB].map(([name, own]) => {
+  return [...Object.entries(CASES), ...OF_ZAB].flatMap(([name, { ofZab, ...own }]): CaseDefinition[] => {
     const { script = '', specifiedBy = [] } = ofRaft.find((each) => each.name === name) ?? {};
     const syncs = specifiedBy.filter((rule) => rule === 'PersistentBeforeAnswer');
-    const section = own.properties.join();
-    return { name, section, script, specifiedBy: syncs, mistakes: [], protocols: [...NOT_ZAB, 'zab'], ...own };
+    const [section = ''] = own.properties;
+    const shared: CaseDefinition = {
+      name,
+      section,
+      script,
+      specifiedBy: syncs,
+      mistakes: [],
+      protocols: [...NOT_ZAB, 'zab'],
+      ...own,
+    };
+    return ofZab
+      ? [
+          { ...shared, protocols: NOT_ZAB },
+          { ...shared, protocols: ['zab'], ...ofZab },
+        ]
+      : [shared];
   });
 }

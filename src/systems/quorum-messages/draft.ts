@@ -19,6 +19,7 @@ export interface Draft {
   readonly unplaced: readonly string[];
 }
 
+const COVERS_LATER = '/* if it also covers later slots, use `fromSlot` here, and `instance` nowhere */';
 const ANSWER = '(ok|ack|reply|resp|response|result|answer)';
 const ASK = '(req|request|args)?';
 
@@ -105,13 +106,18 @@ function factsIn(type: string, { body, request = {} }: Sample, all: ReadonlyMap<
     led: ['led: true', announced],
   }[kind ?? ''];
   if (!said?.[0] || (!epoch && kind !== 'committed')) return undefined;
-  // If a request for promises names a slot, each slot has ballots of its own.
+  // If a request for promises names a slot, each slot may have ballots of its own.
   const isPerSlot =
     !isOfViews &&
     [...all].some(
       ([other, sample]) => /prepare(args|request)?$/i.test(other) && find({ m: sample.body }, FIELDS.slot, isWhole),
     );
-  return [isPerSlot && slot && `instance: ${slot}`, epoch && `epoch: ${epoch}`, ...said, 'isGuess: true']
+  return [
+    isPerSlot && slot && `instance: ${slot}${kind === 'asked' ? ` ${COVERS_LATER}` : ''}`,
+    epoch && `epoch: ${epoch}`,
+    ...said,
+    'isGuess: true',
+  ]
     .filter(Boolean)
     .join(', ');
 }

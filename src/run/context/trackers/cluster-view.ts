@@ -156,6 +156,8 @@ export class GroupWire implements RaftWire {
   recorded: WireEvent[] | undefined;
   /** How many entries the messages of all groups have carried, each as often as it was sent. */
   entriesSent = 0;
+  /** Whether each proposal has had an instance of its own. No step can follow such a server. */
+  hasEpochsPerSlot: boolean | undefined;
   private readonly views = new Map<string | undefined, ClusterView>();
   private readonly groupOf = new WeakMap<StepMessage, string | undefined>();
   private noted: StepMessage[] = [];
@@ -179,7 +181,9 @@ export class GroupWire implements RaftWire {
   }
 
   noteFacts(message: FactMessage): void {
-    const { epoch, instance } = message.facts ?? {};
+    const { epoch, instance, proposed } = message.facts ?? {};
+    if (proposed?.slot !== undefined)
+      this.hasEpochsPerSlot = this.hasEpochsPerSlot !== false && instance === proposed.slot;
     this.add(ofFacts(message, this.epochs), instance?.toString() ?? (epoch === undefined ? this.group : undefined));
   }
 

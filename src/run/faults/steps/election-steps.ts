@@ -186,7 +186,11 @@ async function ask(actor: Actor, candidate: NodeId, voters: readonly NodeId[]): 
   // Where an election comes before the promises, too few nodes never get as far as a request.
   const areFew = view.protocol && voters.length + 1 < majority(nodes.length);
   const untilUs = areFew ? clock.nowUs() + 3 * electionUs(actor) : Infinity;
-  const hasWaited: Goal = ({ phase, to }) => clock.nowUs() > untilUs && phase === 'delivered' && to === candidate;
+  let hasPrepared = false;
+  const hasWaited: Goal = ({ phase, from, to, kind }) => {
+    hasPrepared ||= view.protocol === 'paxos' && kind === 'RequestVote' && from === candidate;
+    return !hasPrepared && clock.nowUs() > untilUs && phase === 'delivered' && to === candidate;
+  };
   await canvass(actor, candidate, voters, (event) => isAnswered(event) || leads() || hasWaited(event));
   await linger(actor, leads);
 }

@@ -144,7 +144,7 @@ export const LOG_STEPS = {
     if (!actor.stage.view.hasHoles) throw new MissingFeature('the server accepts only whole logs');
     const replication = new Replication(actor, node, [follower]);
     const { term, target } = replication;
-    const openings = between(node, [follower], [{ term, minIndex: target + 2 }], [ANSWER]);
+    const openings = between(node, [follower], [{ term, minPrevious: target + 1 }], [ANSWER]);
     // The first entry is lost with its connection, and so may be the next.
     for (let left = MOST_UNFIT; !replication.hasReached(target + 2); left--) {
       if (left < 0) throw new Stall(`${follower} has acknowledged no entry behind the hole`);

@@ -191,6 +191,8 @@ export class ScriptPlayer {
 
   private async follow(script: Script, actor: Actor, cast: NodeId[]): Promise<Outcome> {
     const { steps, decisive, harm, skipsStalls } = script;
+    if (this.context.wire.hasEpochsPerSlot)
+      return outcomeOf(new Stall('each slot has ballots of its own', 'surely'), steps[0] as RaftStep, cast);
     const varied = new DecisiveStep(this.context, this.played.at(-1) as PlayedScript, script, actor, cast);
     const stalls: Outcome[] = [];
     for (const step of [...steps, ...harm]) {

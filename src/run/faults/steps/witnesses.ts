@@ -57,9 +57,12 @@ export const WITNESS_STEPS = {
     // Some servers tell a deposed leader their term by a success without entries.
     const isSuccess = ({ message }: WireEvent) =>
       message.kind === 'AppendEntriesResponse' && message.success === true && message.index !== 0;
-    if (!messagesOf(actor, node, 'delivered', leader).some(isOld))
-      throw new Stall(`no request of an earlier term has reached ${node}`);
+    const old = messagesOf(actor, node, 'delivered', leader).filter(isOld);
+    if (old.length === 0) throw new Stall(`no request of an earlier term has reached ${node}`);
     const obedient = messagesOf(actor, node, 'sent', leader).find(isSuccess);
+    // Raft's heartbeat takes the path of its entries. In the other protocols, it has a handler of its own.
+    if (!obedient && actor.stage.view.protocol && !old.some(({ message }) => message.entries))
+      throw new Stall(`no proposal of an earlier epoch has reached ${node}`);
     if (!obedient) return;
     // The steps of the harm must follow it, if it has gone back to that term.
     actor.stage.view.of(node).term = obedient.message.term;
