@@ -97,6 +97,7 @@ function backersOf(instance: Instance, epoch: EpochRecord, slot: number, commit?
   return context.settings.nodes.filter(
     (node) =>
       node === leader ||
+      epoch.rivals.has(node) ||
       instance.acceptance('arrived', node, epoch, slot) ||
       epoch.of(node).unplaced.has(slot) ||
       ((isReported || node === commit?.from) &&

@@ -60,6 +60,8 @@ export interface Acceptances {
 export class EpochRecord {
   /** The latest of the requests for promises that ask for the fewest slots. */
   request: FactMessage | undefined;
+  /** The nodes that have led it beside its first leader. */
+  readonly rivals = new Set<NodeId>();
   /** The promises that have arrived, by receiver and sender. */
   readonly promises = new Map<NodeId, Map<NodeId, FactMessage>>();
   /** The slots that it has proposed, until its leader commits them as a whole log. */

@@ -8,6 +8,7 @@ export function onLed(instance: Instance, epoch: EpochRecord, message: FactMessa
   const isNew = !instance.leaders.has(epoch);
   const rival = instance.leaders.rivalOf(epoch, { node, message });
   if (rival) context.report('OneLeader', `${rival.node} and ${node} both led ${epoch.name}`, [rival.message, message]);
+  if (rival) epoch.rivals.add(node);
   if (!isNew) return;
   context.checked('OneLeader');
   // Nothing can have been accepted before the first epoch, so its leader may be fixed in advance.

@@ -23,7 +23,7 @@ import type { PlacesContext } from './decisive-places.js';
 import { DecisiveStep } from './decisive-step.js';
 import { type OperationsContext, StepOperations } from './operations.js';
 import { Processes, type ScriptFaults } from './processes.js';
-import { MissingFeature, Stage, type StageContext, type Stall, stallOf, WrongDecision } from './stage.js';
+import { MissingFeature, Stage, type StageContext, Stall, stallOf, WrongDecision } from './stage.js';
 import { playStep } from './steps.js';
 import { beginDecision } from './witnesses.js';
 

@@ -133,6 +133,11 @@ describe('the rules of a leader', () => {
     expect(cluster.send('n3', 'n2', propose(1, 2, 'b')).broken).toEqual(['OneLeader']);
   });
 
+  it("count a second leader's own acceptance too", () => {
+    const cluster = elect(committed(), 1, 'n3', 'n2').send('n3', 'n2', propose(1, 2, 'b'));
+    expect(cluster.send('n3', 'n2', { epoch: 1, committed: { slot: 2 } }).broken).toEqual(['OneLeader']);
+  });
+
   it('judge each instance by itself', () => {
     const cluster = new Transcript().send('n1', 'n2', { ...propose(1, 1, 'a'), instance: 1 });
     expect(cluster.send('n3', 'n2', { ...propose(1, 1, 'b'), instance: 2 }).broken).toEqual([]);
