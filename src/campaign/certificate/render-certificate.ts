@@ -16,7 +16,7 @@ import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../../results/store/caveats.js';
 import type { PropertyRow } from '../../results/store/properties.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
-import { describeReported } from '../../results/verdict/reported-runs.js';
+import { describeReported, type ReportedRun } from '../../results/verdict/reported-runs.js';
 import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
 import { caseLines, SUITE_HEADING } from '../../results/words/describe-suite.js';
@@ -236,13 +236,9 @@ function rowsOf(certificate: Certificate): Row[] {
   return rows.filter((row): row is Row => row[1] !== undefined);
 }
 
+/** Only old certificates lack titles and verdicts, and pages are rendered only when a certificate is issued. */
 function storedRuns({ runs, replaced = [], examples = [] }: Certificate) {
-  return [...runs, ...replaced, ...examples].map(({ id, title = id, verdict = 'unknown', seed }) => ({
-    id,
-    title,
-    verdict,
-    seed,
-  }));
+  return [...runs, ...replaced, ...examples] as (Omit<ReportedRun, 'runId'> & { id: string })[];
 }
 
 function isEveryRunListed(certificate: Certificate): boolean {

@@ -446,7 +446,7 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
     ]),
     ...marked.map((line) => `${colours.yellow('to review')}: ${line}`),
     expected,
-    unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
+    unjudged !== '' && `${verdictWord('not-judged')}, or only in part: ${unjudged}`,
     unjudged !== '' &&
       record.tested &&
       colours.dim(

@@ -2,7 +2,7 @@
 import { count } from '../../core/kernel/count.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
-import { describeReported } from '../verdict/reported-runs.js';
+import { describeReported, reportedRunsOf } from '../verdict/reported-runs.js';
 import type { ListEntry } from './list-results.js';
 
 const COPIES = { shrunk: ['shrunk copy', 'shrunk copies'], replay: ['replay of a bug', 'replays of bugs'] } as const;
@@ -23,7 +23,9 @@ export function describeCopy(entry: ListEntry, campaign: CampaignRecord | undefi
 
 /** "6 with a report, and 3 shrunk copies" */
 export function describeStoredRuns(runs: readonly ListEntry[], campaign: CampaignRecord): string {
-  const kinds = runs.map((run) => copyKindOf(run, campaign));
+  // Count as the campaign's page does, if that lists runs.
+  const listed = new Set(campaign.runs.length > 0 ? reportedRunsOf(campaign).map(({ runId }) => runId) : []);
+  const kinds = runs.map((run) => (listed.has(run.id) ? undefined : copyKindOf(run, campaign)));
   const having = (wanted: string | undefined) => kinds.filter((kind) => kind === wanted).length;
   const copies = Object.entries(COPIES).flatMap(([kind, [one, many]]) =>
     having(kind) > 0 ? count(having(kind), one, many) : [],

@@ -18,12 +18,16 @@ export const caseResultSchema = z.object({
   departure: z.string().optional(),
   /** If it has failed: the steps of its attempt up to the violation. */
   played: z.array(z.string()).optional(),
-  /** If it has failed: all steps of that attempt, with the nodes' names. */
+  /** If it has failed: the same steps, with their times and the nodes' names. */
   steps: z.array(playedStepSchema).optional(),
-  /** If a case of the suite has failed: its rule, and where the paper or the thesis has that. */
+  /** If it has failed: the rules of the specification that it tests. */
+  rules: z.array(z.string()).optional(),
+  /** If a case of the suite has failed: its rule, and the section of Raft's paper or thesis, or the name of the shared rule. */
   rule: z.string().optional(),
   section: z.string().optional(),
-  /** Set if the violation came during the case, but nothing shows that its own rule was broken. */
+  /** Set if a witness or a finding shows that the case's own rule was broken. */
+  isRuleBroken: z.literal(true).optional(),
+  /** Set if a lost rename explains the violation. The suite counts the case as not reached. */
   isUnrelated: z.literal(true).optional(),
   /** How many leaders were elected in all its attempts. */
   elections: z.number().int().nonnegative(),

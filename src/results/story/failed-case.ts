@@ -12,11 +12,11 @@ export function failedCaseOf({ cases }: Pick<RunRecord, 'cases'>): FailedCase | 
 }
 
 /** "The case shorter-log (§5.4.1) failed: A node refuses …" */
-export function describeFailedCase({ name, rule, section, isUnrelated }: FailedCase): string {
+export function describeFailedCase({ name, rule, section, isRuleBroken }: FailedCase): string {
   if (rule === undefined) return `The violation came during the script "${name}".`;
-  return isUnrelated
-    ? `The violation came during the case ${name}, but nothing shows that its rule was broken.`
-    : `The case ${name} (${section}) failed. Its rule: ${rule}`;
+  return isRuleBroken
+    ? `The case ${name} (${section}) failed. Its rule: ${rule}`
+    : `The violation came during the case ${name}, but nothing shows that its rule was broken.`;
 }
 
 /** The last steps only, because a script by lot has hundreds. */

@@ -84,14 +84,19 @@ export function raftEvents(trace: readonly TraceEvent[], breaksUs: readonly Micr
   return [...events, ...campaigns.values(), ...leaderships.flatMap((each) => entryEvents(each, breaksUs))];
 }
 
-/** Says that a node served a read, invoked at `invokeUs`, from a state that lacked a committed entry. */
+/**
+ * Says that a node served a read from a state that lacked a committed entry. The trace does not say whose read a step
+ * serves, so all that the node served meanwhile must have one index.
+ */
 export function describeLag(
   trace: readonly TraceEvent[],
   node: NodeId | undefined,
-  invokeUs: Micros,
+  { invokeUs, answerUs }: { readonly invokeUs: Micros; readonly answerUs: Micros },
 ): string | undefined {
-  const served = trace.findLast((step) => step.name === 'ServeRead' && step.node === node && step.timeUs >= invokeUs);
-  if (served?.name !== 'ServeRead') return undefined;
+  const [served, ...others] = trace.flatMap((step) =>
+    step.name === 'ServeRead' && step.node === node && invokeUs <= step.timeUs && step.timeUs <= answerUs ? [step] : [],
+  );
+  if (!served || others.some(({ index }) => index !== served.index)) return undefined;
   const commits = trace.flatMap((step) => (step.name === 'AdvanceCommit' && step.timeUs < invokeUs ? [step] : []));
   const ahead = commits.toSorted((left, right) => right.commitIndex - left.commitIndex)[0];
   if (!ahead || !(ahead.commitIndex > served.index)) return undefined;

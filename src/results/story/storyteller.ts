@@ -140,17 +140,18 @@ export class Storyteller {
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];
     return this.withOwnNames([
       ...told.map(sentenceOf),
-      [last, witness?.evidenceOf(end) ?? [], this.lagOf(end, trace) ?? nodeStatementsOf(end.anomaly), losses]
-        .flat()
-        .join(' '),
+      [last, witness?.evidenceOf(end) ?? [], this.statementsOf(end, trace), losses].flat().join(' '),
     ]);
   }
 
   /** The trace knows better than the nodes' status how far behind the node with the wrong answer was. */
-  private lagOf(end: Finding, trace: readonly TraceEvent[]): string | undefined {
+  private statementsOf(end: Finding, trace: readonly TraceEvent[]): string[] {
     const { process, invokeUs = Infinity } = wrongOperationOf(end) ?? {};
     const answer = this.operations.find((each) => each.process === process && each.timeUs > invokeUs);
-    return answer?.kind === 'ok' && answer.f === 'read' ? describeLag(trace, answer.node, invokeUs) : undefined;
+    const isRead = answer?.kind === 'ok' && answer.f === 'read';
+    const lag = isRead && describeLag(trace, answer.node, { invokeUs, answerUs: answer.timeUs });
+    const { anomaly } = end;
+    return nodeStatementsOf(lag ? { ...anomaly, circumstances: { ...anomaly.circumstances, reports: lag } } : anomaly);
   }
 
   /** One step for all faults that hit a cluster which was stuck already. */

@@ -65,12 +65,17 @@ export function worstFindingsFirst({ checks, options }: Pick<Judged, 'checks' | 
   const findings = findingsOf(checks);
   const harms = options?.schedule?.shows ? [] : findings.filter(isWrongAnswer);
   const worst = harms.find(({ anomaly }) => anomaly.kind.startsWith('lost')) ?? harms[0];
-  const cause = findings.slice(0, 1).filter(({ anomaly }) => isRule(anomaly.kind));
+  const cause = findings.slice(0, 1).filter(isBrokenRule);
   return [...new Set([...cause, ...(worst ? [worst] : []), ...findings])];
 }
 
 export function isWrongAnswer({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): boolean {
   return anomaly.operations.length > 0 && !LIVENESS_CHECKS.includes(checker) && !isEachPlaceDistinct(checker);
+}
+
+/** Anomalies of transactions, such as `G1c`, are named like rules but are wrong answers. */
+export function isBrokenRule(finding: Pick<Finding, 'checker' | 'anomaly'>): boolean {
+  return isRule(finding.anomaly.kind) && !isWrongAnswer(finding);
 }
 
 /** The sentences with which a run opens, in the terminal, the page and the JSON. */

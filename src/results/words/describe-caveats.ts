@@ -100,7 +100,8 @@ export function describeToReview(caveats: Caveats): string | undefined {
 }
 
 /**
- * For a warning "catch-up in 3 of 40 runs", out of the runs that had this check. For findings: "crashes, 5 times in 3 runs".
+ * For a warning "catch-up in 3 of 40 runs", out of the runs that had this check. For a skipped check:
+ * "catch-up, for Catch-up in 3 of 40 runs". For findings: "crashes, 5 times in 3 runs".
  *
  * @param properties the campaign's table, which has the counts of a skipped check
  */
@@ -110,7 +111,10 @@ export function describeRunShare(
   properties: readonly PropertyCount[] = [],
 ): string {
   const { reason, checker, message, times, runs } = row;
-  if (!(reason in EXCUSE_RULES)) return describeShares([row], caveats, properties);
+  if (!(reason in EXCUSE_RULES)) {
+    const shares = describeShares([row], caveats, properties);
+    return shares.startsWith(`${checker} in `) ? shares : `${checker}, for ${shares}`;
+  }
   return `${checker}, ${count(times, 'time')} ${message === undefined ? 'with other messages' : `in ${count(runs, 'run')}`}`;
 }
 

@@ -1,5 +1,6 @@
+import { showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
-import { causeOfRun } from '../story/cause.js';
+import { departureOf } from '../story/cause.js';
 import { failedCaseOf } from '../story/failed-case.js';
 import {
   describeFinding,
@@ -7,6 +8,7 @@ import {
   NOT_REPRODUCED_NOTE,
   nodeStatementsOf,
   openingSentences,
+  provenAtUs,
 } from '../verdict/findings.js';
 import { splitHeadline } from './headline.js';
 
@@ -23,6 +25,18 @@ export function describeReproduced(
   return [reproduced ? 'This happened again with the same seed.' : NOT_REPRODUCED_NOTE];
 }
 
+/** The sentences with which a run's narrative opens: the verdict's, and a departure that came before the violation. */
+export function leadOf(run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'cases'>): string[] {
+  const { tied, earlier } = (run.verdict === 'invalid' && departureOf(run)) || {};
+  const aside = ({ kind, title }: Finding['anomaly'], timeUs: number) =>
+    `Earlier, at ${showTime(timeUs)}, ${title}, which departs from ${kind}. That may be unrelated.`;
+  return [
+    ...(tied ? [describeFinding(tied)] : []),
+    ...openingSentences(run),
+    ...(earlier ? [aside(earlier.anomaly, provenAtUs(earlier.anomaly))] : []),
+  ];
+}
+
 /** The sentences with which the report of a run opens. A story, or the steps of a case, tell the faults and who answered. */
 export function openingSentencesOf(
   run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story' | 'cases'>,
@@ -34,14 +48,10 @@ export function openingSentencesOf(
     ...nodeStatementsOf(each),
   ]);
   const isTold = run.story !== undefined || failedCaseOf(run) !== undefined;
-  const { first } = (run.verdict === 'invalid' && causeOfRun(run)) || {};
-  const lead = [
-    ...(first?.isDeparture ? [describeFinding(first)] : []),
-    ...openingSentences(run).flatMap((sentence) => {
-      const [loss, rest] = lossApart(run.story ? [] : anomalies, sentence);
-      return [loss, isTold && told.includes(sentence) ? '' : rest].filter(Boolean);
-    }),
-  ];
+  const lead = leadOf(run).flatMap((sentence) => {
+    const [loss, rest] = lossApart(run.story ? [] : anomalies, sentence);
+    return [loss, isTold && told.includes(sentence) ? '' : rest].filter(Boolean);
+  });
   return [...lead, ...describeReproduced(run, lead.join(' '))];
 }
 

@@ -3,9 +3,10 @@ import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasScriptedScenarios, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
-import { describeError, describeSpecificationUse, openingSentences } from '../../results/verdict/findings.js';
+import { describeError, describeSpecificationUse } from '../../results/verdict/findings.js';
 import { worstFirst } from '../../results/verdict/run-verdict.js';
 import { describeBugEffects } from '../../results/words/describe-bug-effects.js';
+import { leadOf } from '../../results/words/describe-reproduced.js';
 import { faultSources } from '../../results/words/describe-run.js';
 import { describeTraitors } from '../../results/words/describe-traitors.js';
 import { pluginArgument, workloadArgument } from '../record/replay-command.js';
@@ -17,11 +18,11 @@ import { pluginArgument, workloadArgument } from '../record/replay-command.js';
  * @param servedUs time from the start of the load to the end of the run
  */
 export function narrate(
-  record: Pick<RunRecord, 'options' | 'verdict' | 'checks' | 'counts' | 'error'>,
+  record: Pick<RunRecord, 'options' | 'verdict' | 'checks' | 'counts' | 'error' | 'cases'>,
   servedUs: Micros,
 ): string[] {
   const { options, checks, counts, error } = record;
-  const lead = openingSentences(record);
+  const lead = leadOf(record);
   const violated = checks.filter((check) => check.verdict === 'invalid');
   const others = checks.filter((check) => check.verdict !== 'invalid');
   const [, ...quoted] = error?.message.split('\n') ?? [];

@@ -42,9 +42,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     durationUs,
     wallMs: Date.now() - startedAt.getTime(),
     verdict,
-    narrative: finished
-      ? narrate({ options, verdict, checks, counts, error }, durationUs - (run.loadStartUs ?? durationUs))
-      : ['This run has not ended: it is still in progress, or Assay was killed.'],
+    narrative: ['This run has not ended: it is still in progress, or Assay was killed.'],
     checks,
     counts,
     facts,
@@ -54,6 +52,12 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     error,
   };
   Object.assign(record, ...run.hooks.ask('recordFields', { options, checks }));
+  // The narrative needs the cases, which a hook adds.
+  if (finished)
+    record.narrative = narrate(
+      { options, verdict, checks, counts, error, cases: record.cases },
+      durationUs - (run.loadStartUs ?? durationUs),
+    );
   return withoutUndefined({ ...record, options: withFailingSetup(record.options, record) });
 }
 

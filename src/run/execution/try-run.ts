@@ -6,7 +6,8 @@ import { asWriteError, type ResultsStore } from '../../results/store/results.js'
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { STORY_FILE } from '../../results/store/schedule-file.js';
 import { findingOf, firstFailureOf } from '../../results/verdict/failure.js';
-import { describeError, openingSentences } from '../../results/verdict/findings.js';
+import { describeError } from '../../results/verdict/findings.js';
+import { leadOf } from '../../results/words/describe-reproduced.js';
 import { userSpecificationOf } from '../catalogue/own-steps.js';
 import { dropsTrace } from '../context/environment.js';
 import { EventBuffer } from '../record/event-buffer.js';
@@ -147,8 +148,8 @@ function comparedWith(record: RunRecord, other: RunRecord): RunRecord {
   const told = isSameRun(record, other) ? record : unhashed;
   const reproduced = hasFailureOf(record, other);
   if (reproduced === undefined) return told;
-  const rest = record.narrative.slice(openingSentences(record).length);
-  return { ...told, reproduced, narrative: [...openingSentences({ ...record, reproduced }), ...rest] };
+  const rest = record.narrative.slice(leadOf(record).length);
+  return { ...told, reproduced, narrative: [...leadOf({ ...record, reproduced }), ...rest] };
 }
 
 /** Whether the other run has the same failure as `record`. Undefined if `record` has no failure. */

@@ -1,4 +1,12 @@
-import { BY_LOT, type FaultKind, faultsOfScript, parseScripts, raftSteps, type Steps } from 'assay/plugin';
+import {
+  BY_LOT,
+  type FaultKind,
+  faultsOfScript,
+  type PeerMessages,
+  parseScripts,
+  raftSteps,
+  type Steps,
+} from 'assay/plugin';
 import type { CaseDefinition, ConformanceCase } from './case.js';
 import { DISK_CASES } from './disks.js';
 import { LATE_CASES } from './late-messages.js';
@@ -68,6 +76,20 @@ export function stepsOfCase(
   faults: readonly FaultKind[],
 ): Steps {
   return raftSteps(script, { ...settings, name, faults, rules: specifiedBy });
+}
+
+/**
+ * The case that a played script is. A user's script may have a case's name, so the steps must be the same too.
+ *
+ * @param protocol absent for Raft
+ */
+export function findCase(name: string, text: string, protocol?: PeerMessages['protocol']): ConformanceCase | undefined {
+  return ALL_CASES.find(
+    (each) =>
+      each.name === name &&
+      (protocol ? each.protocols?.includes(protocol) : !each.protocols) &&
+      raftSteps(each.script)[0]?.options.script === text,
+  );
 }
 
 /** The name of a case that is played with one more fault. With its own name, a report would say that the case has failed. */

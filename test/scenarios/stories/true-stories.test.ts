@@ -139,8 +139,9 @@ it.each(mutants)('the stories and pictures of $name show only what its run has r
   for (const failure of keyFailuresOf(record)) {
     const teller = new Storyteller(failure);
     for (const event of events) teller.observe(event);
-    expectTrueStory(teller.tell(record.checks) ?? [], events, record);
-    seen.stories++;
+    const story = teller.tell(record.checks) ?? [];
+    expectTrueStory(story, events, record);
+    if (story.length > 0) seen.stories++;
   }
   const [trace, cause] = [storeTrace(events), causeOfRun(record)];
   const pictures = cause && (await readCausePictures(folder, nodeIdsOfRun(record.options), cause));
@@ -155,14 +156,20 @@ it('most of those mutants had a story, and some had pictures', () => {
 });
 
 it('the story of a stale read has the entry after its write, and names the lag', async () => {
-  const events: RunEvent[] = [];
   const options = { system: 'raft', systemOptions: { reads: 'follower' }, nodes: 3, timeLimitMs: 3000, rate: 200 };
-  const record = await run({ ...options, seed: SEED }, { catalogue, onEvent: (event) => void events.push(event) });
-  const teller = new Storyteller({ rule: 'stale-read', checker: 'linearizability' });
-  for (const event of events) teller.observe(event);
-  const story = teller.tell(record.checks) ?? [];
-  expectTrueStory(story, events, record);
-  expect(story.at(-1)).toMatch(/n\d read its state at index \d+, but n\d had committed index \d+ at /);
+  const lag = /n\d read its state at index \d+, but n\d had committed index \d+ at /;
+  let ending = '';
+  // Not every run has a stale read, and other reads at the same node may hide its index.
+  for (let seed = SEED; seed < SEED + 30 && !lag.test(ending); seed++) {
+    const events: RunEvent[] = [];
+    const record = await run({ ...options, seed }, { catalogue, onEvent: (event) => void events.push(event) });
+    const teller = new Storyteller({ rule: 'stale-read', checker: 'linearizability' });
+    for (const event of events) teller.observe(event);
+    const story = teller.tell(record.checks) ?? [];
+    expectTrueStory(story, events, record);
+    ending = story.at(-1) ?? '';
+  }
+  expect(ending).toMatch(lag);
 });
 
 it('from messages alone, a node is drawn only with entries that it has had', async () => {

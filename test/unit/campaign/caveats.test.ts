@@ -121,7 +121,7 @@ describe('a hunt', () => {
     ]);
     expect(lines).toContain('warning: own, in 1 run: It held.');
     expect(verboseLines).toContain('warning: own in 1 of 2 runs. The first: It held.');
-    expect(verboseLines).toContainEqual(expect.stringMatching(/^not checked: .*own in 1 of 2 runs/));
+    expect(verboseLines).toContainEqual(expect.stringMatching(/^not checked, or only in part: .*own in 1 of 2 runs/));
   });
 
   it('stores one run of each warning', async () => {

@@ -40,15 +40,15 @@ export class KnownLogs {
   }
 
   of(node: NodeId): KnownLog {
-    const reach = this.statements.sinceUs > 0 ? Infinity : 0;
-    return getOrAdd(this.logs, node, () => ({ entries: new Map(), reach, committedUpTo: 0, committed: new Set() }));
+    const reach = this.statements.sinceUs > 0 ? Infinity : -1;
+    return getOrAdd(this.logs, node, () => ({ entries: new Map(), reach, committedUpTo: -1, committed: new Set() }));
   }
 
   delivered({ from, to = '', facts }: Statement): void {
     const proposals = this.sent.get(keyOf(from, facts.epoch));
     if (!facts.proposed || !proposals || this.traced.has(to)) return;
     this.received.set(keyOf(to, facts.epoch), proposals);
-    this.of(to).reach = Math.max(this.of(to).reach, lastSlotOf(facts) ?? 0);
+    this.of(to).reach = Math.max(this.of(to).reach, lastSlotOf(facts) ?? -1);
   }
 
   stated(statement: Statement): void {
@@ -56,7 +56,7 @@ export class KnownLogs {
     const { epoch, accepted, committed } = facts;
     const log = this.of(from);
     if (to && this.traced.has(from)) return;
-    if (isStart) Object.assign(log, { leads: false, epoch: undefined }, facts.log && { committedUpTo: 0 });
+    if (isStart) Object.assign(log, { leads: false, epoch: undefined }, facts.log && { committedUpTo: -1 });
     if (epoch !== undefined && !isTentative) {
       const isSame = log.epoch !== undefined && compareEpochs(epoch, log.epoch) === 0;
       log.leads = facts.led ?? (facts.proposed !== undefined || (isSame && log.leads === true));

@@ -142,7 +142,7 @@ function support(all: readonly Statement[], statement: Statement): Statement[] {
     if (isFirst) found.push(...(own.length > 0 ? ofEach(own) : promises.slice(-1)));
   }
   const slot = reach(facts.committed);
-  if (slot > 0 && !facts.log && !earlier.some((each) => each.to === to && each.facts.committed?.upTo === slot)) {
+  if (slot >= 0 && !facts.log && !earlier.some((each) => each.to === to && each.facts.committed?.upTo === slot)) {
     const covers = ({ facts: { accepted } }: Statement) => accepted?.slot === slot || (accepted?.upTo ?? -1) >= slot;
     found.push(...ofEach(arrived.filter((each) => covers(each) && (!facts.epoch || haveSameEpoch(each, statement)))));
     // A leader may have counted a late acknowledgement from an earlier epoch.

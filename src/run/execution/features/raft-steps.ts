@@ -41,7 +41,10 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
     recoveryMs: plan.options.recoveryMs,
     patienceUs: usFromMs(PATIENCE * clients.electionsMs),
   });
-  hooks.add({ prolongsLoad: () => true, recordFields: ({ checks }) => ({ cases: casesOf(player.played, checks) }) });
+  hooks.add({
+    prolongsLoad: () => true,
+    recordFields: ({ checks }) => ({ cases: casesOf(player.played, checks, wire.view.protocol) }),
+  });
   const played = () => player.played.map(({ attempts, endedUs }) => ({ attempts, endedUs }));
   hooks.add({ recordFields: ({ checks }) => (findingsOf(checks).length > 0 ? { playedScripts: played() } : {}) });
   hooks.add({ explain: (checks) => withScriptResults(checks, player.played) });

@@ -51,7 +51,7 @@ interface PlayerContext extends StageContext, OperationsContext, PlacesContext, 
 }
 
 /** A script that has begun. It has no outcome if the run has ended before it. */
-export interface PlayedScript extends Pick<NemesisScript, 'rules' | 'isOptional' | 'variation'> {
+export interface PlayedScript extends Pick<NemesisScript, 'text' | 'rules' | 'isOptional' | 'variation'> {
   readonly name: string;
   /** For each attempt: its steps, with the times at which they began. */
   readonly attempts: PlayedStep[][];
@@ -83,6 +83,7 @@ export class ScriptPlayer {
     const scripts = text === BY_LOT ? undefined : parseScripts(text);
     const played: PlayedScript = {
       name: given ?? nameOfScript(text),
+      text,
       rules,
       isOptional,
       variation: script.variation,

@@ -2,11 +2,18 @@
 
 import { EVIDENCE_CHECK } from '../../../checkers/evidence/evidence.js';
 import type { CheckResult } from '../../../core/contracts/checker.js';
+import type { QuorumProtocol } from '../../../core/contracts/quorum-facts.js';
 import { count } from '../../../core/kernel/count.js';
 import type { CaseResult } from '../../../results/store/cases.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
-import { type Finding, findingsOf, isRule, provenAtUs } from '../../../results/verdict/findings.js';
-import { CONFORMANCE_CASES } from '../../../scenarios/conformance/index.js';
+import {
+  type Finding,
+  findingsOf,
+  isBrokenRule,
+  isWrongAnswer,
+  provenAtUs,
+} from '../../../results/verdict/findings.js';
+import { type ConformanceCase, findCase } from '../../../scenarios/conformance/index.js';
 import type { PlayedScript } from './player.js';
 import { withNames } from './steps.js';
 
@@ -28,8 +35,16 @@ function resultOf(
   return { name, result: 'not-reached', reason, departure: departure.kind, elections };
 }
 
-/** The script with the last step before the first violation has failed. Later ones met a damaged cluster, and do not count. */
-export function casesOf(scripts: readonly PlayedScript[], checks: RunRecord['checks']): CaseResult[] {
+/**
+ * The script with the last step before the first violation has failed. Later ones met a damaged cluster, and do not count.
+ *
+ * @param protocol absent for Raft
+ */
+export function casesOf(
+  scripts: readonly PlayedScript[],
+  checks: RunRecord['checks'],
+  protocol?: QuorumProtocol,
+): CaseResult[] {
   const resultsOf = (some: readonly PlayedScript[]) => some.flatMap((each) => resultOf(each, checks) ?? []);
   const findings = findingsOf(checks);
   if (findings.length === 0) return resultsOf(scripts);
@@ -39,23 +54,55 @@ export function casesOf(scripts: readonly PlayedScript[], checks: RunRecord['che
   const at = scripts.findLastIndex(lastSteps);
   const failed = scripts[at];
   if (!failed) return [];
-  const { name, elections, attempts, casts } = failed;
+  const { name, text, rules, elections, attempts, casts } = failed;
   const begun = lastSteps(failed) ?? [];
   const attempt = attempts.findIndex(([first]) => first === begun[0]);
-  const steps = attempts[attempt]?.map((step) => ({ ...step, text: withNames(step.text, casts[attempt] ?? []) }));
-  const { rule, section } = CONFORMANCE_CASES.find((each) => each.name === name) ?? {};
-  const played = begun.map(({ text }) => text);
-  const own = rule && { rule, section, ...(isUnrelated(failed, findings) && { isUnrelated: true as const }) };
-  return [...resultsOf(scripts.slice(0, at)), { name, result: 'failed', played, steps, ...own, elections }];
+  const steps = begun.map((step) => ({ ...step, text: withNames(step.text, casts[attempt] ?? []) }));
+  const played = begun.map((step) => step.text);
+  const known = findCase(name, text, protocol);
+  const own = known && {
+    rule: known.rule,
+    section: known.section,
+    ...(isUnrelated(failed, findings)
+      ? { isUnrelated: true as const }
+      : isRuleBroken(failed, known, checks) && { isRuleBroken: true as const }),
+  };
+  const result: CaseResult = {
+    name,
+    result: 'failed',
+    played,
+    steps,
+    ...(rules?.length && { rules: [...rules] }),
+    ...own,
+    elections,
+  };
+  return [...resultsOf(scripts.slice(0, at)), result];
 }
 
 /**
- * Whether the violations have another explanation than the case's rule: a file that a power failure has
- * replaced by an older one. A witness's word, or a broken rule of Raft, outweighs that.
+ * Whether the first violation has another explanation than the case's rule: a file that a power failure has
+ * replaced by an older one. A witness's word, or a broken rule of the protocol, outweighs that.
  */
-function isUnrelated({ outcome }: PlayedScript, findings: readonly Finding[]): boolean {
-  if (outcome?.departure || findings.slice(0, 1).some(({ anomaly }) => isRule(anomaly.kind))) return false;
-  return findings.some(({ anomaly }) => anomaly.circumstances?.staleFiles?.length);
+function isUnrelated({ outcome }: PlayedScript, [first]: readonly Finding[]): boolean {
+  if (!first || outcome?.departure || isBrokenRule(first)) return false;
+  return Boolean(first.anomaly.circumstances?.staleFiles?.length);
+}
+
+/** Whether a witness has seen a wrong decision, or a check has found one of the case's rules or properties broken. */
+function isRuleBroken(
+  { outcome, attempts, rules = [], endedUs = Infinity }: PlayedScript,
+  { properties }: ConformanceCase,
+  checks: RunRecord['checks'],
+): boolean {
+  const own: readonly string[] = [...rules, ...properties];
+  const isDuring = (timeUs: number) => (attempts[0]?.[0]?.timeUs ?? 0) <= timeUs && timeUs <= endedUs;
+  const violated = findingsOf(checks)
+    .filter(({ anomaly }, at) => at === 0 || isDuring(provenAtUs(anomaly)))
+    .map((each) => (isWrongAnswer(each) ? 'Linearizability' : each.anomaly.kind));
+  const departed = checks
+    .flatMap(({ marked = [] }) => marked)
+    .flatMap((each) => (each.reason === 'no-safety-property' && isDuring(provenAtUs(each)) ? each.kind : []));
+  return outcome?.departure !== undefined || [...violated, ...departed].some((kind) => own.includes(kind));
 }
 
 /**

@@ -4,14 +4,19 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { QuorumFacts, QuorumProtocol } from '../../../../src/core/contracts/quorum-facts.js';
+import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import type { CausePictures } from '../../../../src/results/report/cause/cause-pictures.js';
 import { readCausePictures } from '../../../../src/results/report/cause/read-statements.js';
 import { logsFigure, sequenceFigure } from '../../../../src/results/report/page/cause-figures.js';
 import { causeOfRun } from '../../../../src/results/story/cause.js';
 import { describeCaseSteps, describeFailedCase, failedCaseOf } from '../../../../src/results/story/failed-case.js';
 import { stepsByImportance } from '../../../../src/results/story/key-steps.js';
+import { describeLag } from '../../../../src/results/story/raft-events.js';
+import { worstFindingsFirst } from '../../../../src/results/verdict/findings.js';
 import { openingSentencesOf } from '../../../../src/results/words/describe-reproduced.js';
+import { narrate } from '../../../../src/run/ending/narrative.js';
 import { casesOf } from '../../../../src/run/faults/steps/results.js';
+import { ALL_CASES, stepsOfCase } from '../../../../src/scenarios/conformance/index.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assay-cause-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -54,6 +59,7 @@ const propose = (epoch: number, value: number, slot = 1) => ({ epoch, proposed: 
 
 describe('the picture of the logs', () => {
   it.each<[string, Sent[], string[]]>([
+    ['slot 0 is like any other', [['12', propose(1, 7, 0), 'lost']], ['1', '-', '-']],
     ['a lost proposal leaves no entry', [['12', propose(1, 7), 'lost']], ['1', '-', '-']],
     [
       'an entry that has arrived is unknown until it is acknowledged',
@@ -140,6 +146,10 @@ describe('the sequence diagram', () => {
 
 describe('the cause of a run', () => {
   const lost = anomaly('lost-write', 12, { operations: [{ process: 0, invokeUs: 0 }] });
+  const afterVote = (title: string, seconds = 9) =>
+    invalid([anomaly('Rule', 10, { title: 'n2 leads term 3 without entry 4' })], {
+      marked: [anomaly('Departure', seconds, { title, reason: 'no-safety-property' })],
+    });
   const kindsOf = (checks: CheckResult[]) => {
     const cause = causeOfRun({ checks });
     return cause && [cause.first, ...cause.effects].map((each) => each.anomaly.kind);
@@ -156,8 +166,34 @@ describe('the cause of a run', () => {
     [1, ['Rule']],
     [11, ['Rule']],
   ])('is a departure at %d s only if that came shortly before the violation', (seconds, kinds) => {
-    const marked = [anomaly('Departure', seconds, { reason: 'no-safety-property' })];
-    expect(kindsOf(invalid([anomaly('Rule', 10)], { marked }))).toEqual(kinds);
+    expect(kindsOf(afterVote('n1 voted for n2 in term 3', seconds))).toEqual(kinds);
+  });
+
+  it.each(['n1 voted for n2 in term 2', 'n1 voted for n3 in term 3'])(
+    'is not that %s, which is told later',
+    (title) => {
+      const checks = afterVote(title);
+      expect(kindsOf(checks)).toEqual(['Rule']);
+      expect(openingSentencesOf({ verdict: 'invalid', checks })).toEqual([
+        expect.stringContaining('which breaks Rule'),
+        `Earlier, at 9.000 s, ${title}, which departs from Departure. That may be unrelated.`,
+      ]);
+    },
+  );
+
+  it('is a departure from a rule that the failed case tests, in the narrative too', () => {
+    const steps = [{ text: '', timeUs: 0 }];
+    const cases = [{ name: 'own', result: 'failed' as const, steps, rules: ['Departure'], elections: 1 }];
+    const run = { verdict: 'invalid' as const, checks: afterVote('n1 voted'), cases };
+    const lead = openingSentencesOf(run);
+    expect(lead[0]).toBe('At 9.000 s, n1 voted, which breaks Departure.');
+    const rest = { options: { nodes: 3, nemeses: [], workload: 'register' }, counts: { ok: 0, fail: 0, info: 0, shed: 0 } };
+    expect(narrate({ ...run, ...Object(rest) }, 0).slice(0, lead.length)).toEqual(lead);
+  });
+
+  it('is no anomaly of transactions, so lost data comes first', () => {
+    const checks = invalid([{ ...lost, ...anomaly('G1c', 1), operations: lost.operations }, lost]);
+    expect(worstFindingsFirst({ checks }).map((each) => each.anomaly.kind)).toEqual(['lost-write', 'G1c']);
   });
 });
 
@@ -166,13 +202,20 @@ describe('a failed case', () => {
     { text: 'S1 commits 1 with S2', timeUs: 1e6 },
     { text: 'S2 has refused S3', timeUs: 2e6, isStalled: true },
   ];
-  const script = { name: 'shorter-log', attempts: [steps], casts: [['n3', 'n1', 'n2']], elections: 1 };
+  const [text = '', ofPaxos = ''] = ALL_CASES.filter(({ name }) => name === 'shorter-log').map((each) =>
+    String(stepsOfCase(each, [])[0]?.options.script),
+  );
+  const told = (...args: Parameters<typeof casesOf>) => {
+    const failed = failedCaseOf({ cases: casesOf(...args) });
+    return failed && describeFailedCase(failed);
+  };
+  const script = { name: 'shorter-log', text, attempts: [steps], casts: [['n3', 'n1', 'n2']], elections: 1 };
   const losses = 'The disk of n2 lost the rename to db.';
   const circumstances = { faults: `No fault was active. ${losses}`, losses, staleFiles: ['db'] };
   const renamed = invalid([anomaly('replicas-differ', 3, { circumstances })]);
 
   it('has its rule, and its steps with the real nodes', () => {
-    const failed = failedCaseOf({ cases: casesOf([script], invalid([anomaly('Rule', 3)])) });
+    const failed = failedCaseOf({ cases: casesOf([script], invalid([anomaly('LeaderCompleteness', 3)])) });
     expect(failed && [describeFailedCase(failed), ...describeCaseSteps(failed, 9)]).toEqual([
       expect.stringMatching(/^The case shorter-log \(§5.4.1\) failed. Its rule: A node refuses/),
       '1.000 s: n3 commits 1 with n1',
@@ -186,10 +229,41 @@ describe('a failed case', () => {
     expect(casesOf([{ ...script, outcome }], renamed)[0]?.isUnrelated).toBeUndefined();
   });
 
+  it('is not excused by a lost rename after its violation', () => {
+    const checks = invalid([anomaly('crash', 3), anomaly('replicas-differ', 4, { circumstances })]);
+    expect(casesOf([script], checks)[0]?.isUnrelated).toBeUndefined();
+  });
+
+  it("has the rule of its protocol, and a user's script of the same name has none", () => {
+    const checks = invalid([anomaly('ChosenKept', 3)]);
+    expect(told([{ ...script, text: ofPaxos }], checks, 'paxos')).toMatch(
+      /\(ChosenKept\) failed. Its rule: A new leader/,
+    );
+    expect(told([{ ...script, text: 'S1 crashes' }], checks)).toBe(
+      'The violation came during the script "shorter-log".',
+    );
+  });
+
+  it('is not said to have failed for a crash, and has no steps after it', () => {
+    const checks = invalid([anomaly('crash', 1.5)]);
+    expect(told([script], checks)).toMatch(/^The violation came during the case shorter-log/);
+    expect(casesOf([script], checks)[0]?.steps).toHaveLength(1);
+  });
+
   it('gives a lost rename a sentence of its own', () => {
     const cases = casesOf([script], renamed);
     expect(openingSentencesOf({ verdict: 'invalid', checks: renamed, cases })).toContain(losses);
   });
+});
+
+it("a stale reader's lag is told only if all reads of its node at that time had one index", () => {
+  const trace = [
+    { name: 'AdvanceCommit', node: 'n1', timeUs: 0, commitIndex: 9 },
+    { name: 'ServeRead', node: 'n2', timeUs: 2, index: 7 },
+    { name: 'ServeRead', node: 'n2', timeUs: 4, index: 8 },
+  ] as TraceEvent[];
+  expect(describeLag(trace, 'n2', { invokeUs: 1, answerUs: 3 })).toMatch(/^n2 read its state at index 7,/);
+  expect(describeLag(trace, 'n2', { invokeUs: 1, answerUs: 5 })).toBeUndefined();
 });
 
 it('a short screen prefers steps with a time to general sentences', () => {

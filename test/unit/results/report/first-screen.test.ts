@@ -51,7 +51,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(VALID, false, root)).toEqual([
       'valid: no violation in 2 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
       expect.stringMatching(/^Tested: \d+ operations/),
-      'not checked: idle in 1 of 2 runs',
+      'not checked, or only in part: idle in 1 of 2 runs',
       expect.stringMatching(/^Report: \S+\/campaign\.html$/),
       '  The report lists 2 things that this campaign could not test.',
     ]);
@@ -104,7 +104,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(VALID, true)).toEqual(
       expect.arrayContaining([
         'The runs reached everything.',
-        'not checked: idle in 1 of 2 runs',
+        'not checked, or only in part: idle in 1 of 2 runs',
         'Not tested: byzantine on sim (no traitors)',
         `Repeat: ${VALID.command}`,
       ]),
@@ -116,7 +116,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf({ ...VALID, runs: VALID.runs.slice(1), leftOut: ['kill (give --durable)'], evidence })).toEqual(
       expect.arrayContaining([
         'No leader changed.',
-        'not checked: idle in 1 of 1 run',
+        'not checked, or only in part: idle in 1 of 1 run',
         'Not tested: kill (give --durable)',
       ]),
     );

@@ -63,11 +63,19 @@ describe('the list of results', () => {
   });
 
   it('marks the shrunk copies of a campaign, and counts them apart from its runs', () => {
-    const page = renderListPage('results', [campaign, entry(passed), entry({ ...failed, isShrunk: true })], '');
+    const copy = { ...failed, id: 'copy', campaign: 'campaign', isShrunk: true as const };
+    const page = renderListPage('results', [campaign, entry(passed), entry(copy)], '');
     expect(page.match(/\d+ with a report, and \d+ shrunk cop\w+|class="note">[^<]*/g)).toEqual([
       '1 with a report, and 1 shrunk copy',
       'class="note">shrunk copy',
     ]);
+  });
+
+  it("marks the replay of a bug, and counts it as its campaign's page does", () => {
+    const bugs = Object({ replays: [{ runId: 'replay' }], occurrences: [], nights: [], unexplained: [], news: [] });
+    const owner = { ...campaign, campaign: { ...sampleCampaign([passed]), bugs } };
+    const page = renderListPage('results', [owner, entry(passed), entry(record('replay', 'panic'))], '');
+    expect(page.match(/\d+ with a report(, and)?|class="note">[^<]*/g)).toEqual(['2 with a report', 'class="note">replay of a bug']);
   });
 
   it('finds a run by its whole seed, its case or its bug', () => {

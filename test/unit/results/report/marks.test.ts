@@ -67,7 +67,7 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
 
   it('on the terminal of a campaign', () => {
     expect(printed((session) => printCampaign({ record: campaign, folder: root }, session))).toContain(
-      'warning: wary in 1 of 1 run. The first: Two masters.\nnot checked: idle in 1 of 1 run',
+      'warning: wary in 1 of 1 run. The first: Two masters.\nnot checked, or only in part: idle in 1 of 1 run',
     );
   });
 
