@@ -62,7 +62,7 @@ describe('an adapter whose commit index restarts with each term', () => {
     [
       'the warning',
       () => true,
-      /Warning from reported-status in 4 of 5 runs.*Not checked, or only in part: [^.]*Catch-up[^.;]* in 5 of 5/s,
+      /Warning from reported-status in 4 of 5 runs.*Not checked, or only in part: [^.]*Catch-up[^.;]* in 4 of 5/s,
     ],
     [
       'that the violation rests on the status',

@@ -16,6 +16,7 @@ import { worstFindingsFirst } from '../../../../src/results/verdict/findings.js'
 import { openingSentencesOf } from '../../../../src/results/words/describe-reproduced.js';
 import { narrate } from '../../../../src/run/ending/narrative.js';
 import { casesOf } from '../../../../src/run/faults/steps/results.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { ALL_CASES, stepsOfCase } from '../../../../src/scenarios/conformance/index.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assay-cause-'));
@@ -187,7 +188,7 @@ describe('the cause of a run', () => {
     const run = { verdict: 'invalid' as const, checks: afterVote('n1 voted'), cases };
     const lead = openingSentencesOf(run);
     expect(lead[0]).toBe('At 9.000 s, n1 voted, which breaks Departure.');
-    const rest = { options: { nodes: 3, nemeses: [], workload: 'register' }, counts: { ok: 0, fail: 0, info: 0, shed: 0 } };
+    const rest = { options: runOptions({ system: 'raft', seed: 1 }), counts: { ok: 0, fail: 0, info: 0, shed: 0 } };
     expect(narrate({ ...run, ...Object(rest) }, 0).slice(0, lead.length)).toEqual(lead);
   });
 

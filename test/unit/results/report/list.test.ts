@@ -10,7 +10,7 @@ import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import { optionsInTitle } from '../../../../src/results/words/describe-system.js';
 import { optionsAtDefault } from '../../../../src/run/catalogue/parse-options.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { sampleCampaign } from './sample-campaign.js';
+import { sampleCampaign, sampleHunt } from './sample-campaign.js';
 
 function record(id: string, ...kinds: string[]): RunRecord {
   const verdict = kinds.length > 0 ? 'invalid' : 'valid';
@@ -62,9 +62,10 @@ describe('the list of results', () => {
     ]);
   });
 
-  it('marks the shrunk copies of a campaign, and counts them apart from its runs', () => {
-    const copy = { ...failed, id: 'copy', campaign: 'campaign', isShrunk: true as const };
-    const page = renderListPage('results', [campaign, entry(passed), entry(copy)], '');
+  it('marks the shrunk copies of a hunt, and counts them apart from its runs', () => {
+    const hunt = { ...campaign, campaign: sampleHunt(failed) };
+    const stored = [record('inconclusive'), { ...failed, id: 'smallest', isShrunk: true as const }];
+    const page = renderListPage('results', [hunt, ...stored.map(entry)], '');
     expect(page.match(/\d+ with a report, and \d+ shrunk cop\w+|class="note">[^<]*/g)).toEqual([
       '1 with a report, and 1 shrunk copy',
       'class="note">shrunk copy',
@@ -75,7 +76,10 @@ describe('the list of results', () => {
     const bugs = Object({ replays: [{ runId: 'replay' }], occurrences: [], nights: [], unexplained: [], news: [] });
     const owner = { ...campaign, campaign: { ...sampleCampaign([passed]), bugs } };
     const page = renderListPage('results', [owner, entry(passed), entry(record('replay', 'panic'))], '');
-    expect(page.match(/\d+ with a report(, and)?|class="note">[^<]*/g)).toEqual(['2 with a report', 'class="note">replay of a bug']);
+    expect(page.match(/\d+ with a report(, and)?|class="note">[^<]*/g)).toEqual([
+      '2 with a report',
+      'class="note">replay of a bug',
+    ]);
   });
 
   it('finds a run by its whole seed, its case or its bug', () => {
