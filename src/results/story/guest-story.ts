@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
+import { type FactMessage, showEpoch } from '../../core/contracts/quorum-facts.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { PartialMessage } from '../../core/history/raft/schema.js';
 import { kindOfMessage, logLineTemplate } from '../../core/history/signs.js';
@@ -59,8 +60,13 @@ export class GuestStory {
     this.messages.add({ timeUs, node: from, kind: kindOfMessage(message), content: message, to: [to] });
   };
 
-  readonly onPeerMessage = (timeUs: Micros, link: Link, message: PartialMessage): void => {
+  readonly onPeerMessage = (timeUs: Micros, link: Link, message: PartialMessage | FactMessage): void => {
     this.hasPeerMessages = true;
+    if ('sentUs' in message) {
+      const { epoch } = message.facts ?? {};
+      this.onSend(timeUs, link, { type: message.type, ...(epoch !== undefined && { epoch: showEpoch(epoch) }) });
+      return;
+    }
     // The number of a request is Assay's own.
     if (message.type !== 'Other') this.onSend(timeUs, link, { ...message, rpcNumber: undefined });
   };
