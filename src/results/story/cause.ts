@@ -73,8 +73,9 @@ function nodesOf({ nodes = [], title }: Finding['anomaly']): string[] {
   return [...nodes, ...(title.match(/\bn\d+\b/g) ?? [])];
 }
 
+/** Those in which the step was taken. The term of an entry that it names is not one. */
 function epochsOf({ title }: Finding['anomaly']): string[] {
-  return title.match(/\b(?:term|ballot|epoch|view) \d+(?:\.\d+)*/g) ?? [];
+  return title.replace(/\d+ of term \d+/g, '').match(/\b(?:term|ballot|epoch|view) \d+(?:\.\d+)*/g) ?? [];
 }
 
 /** The sentence that quotes the rule. A refused step may be named after its theme, such as `PreVote`, and quote its own rule. */

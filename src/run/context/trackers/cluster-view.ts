@@ -156,8 +156,8 @@ export class GroupWire implements RaftWire {
   recorded: WireEvent[] | undefined;
   /** How many entries the messages of all groups have carried, each as often as it was sent. */
   entriesSent = 0;
-  /** Whether each proposal has had an instance of its own. No step can follow such a server. */
-  hasEpochsPerSlot: boolean | undefined;
+  /** The one slot that each instance has proposed. Undefined once one has proposed a second. */
+  private onlySlots: Map<string | undefined, number> | undefined = new Map();
   private readonly views = new Map<string | undefined, ClusterView>();
   private readonly groupOf = new WeakMap<StepMessage, string | undefined>();
   private noted: StepMessage[] = [];
@@ -166,6 +166,11 @@ export class GroupWire implements RaftWire {
   private readonly epochs = new EpochNumbers();
 
   constructor(private readonly protocol?: QuorumProtocol) {}
+
+  /** No step can follow such a server, because each update goes to a new group. */
+  get hasEpochsPerSlot(): boolean {
+    return !!this.onlySlots && this.onlySlots.size > 0 && !this.onlySlots.has(undefined);
+  }
 
   get view(): ClusterView {
     return this.viewOf(this.group);
@@ -182,9 +187,10 @@ export class GroupWire implements RaftWire {
 
   noteFacts(message: FactMessage): void {
     const { epoch, instance, proposed } = message.facts ?? {};
-    if (proposed?.slot !== undefined)
-      this.hasEpochsPerSlot = this.hasEpochsPerSlot !== false && instance === proposed.slot;
-    this.add(ofFacts(message, this.epochs), instance?.toString() ?? (epoch === undefined ? this.group : undefined));
+    const [name, slot] = [instance?.toString(), proposed?.slot];
+    if (slot !== undefined && this.onlySlots && getOrAdd(this.onlySlots, name, () => slot) !== slot)
+      this.onlySlots = undefined;
+    this.add(ofFacts(message, this.epochs), name ?? (epoch === undefined ? this.group : undefined));
   }
 
   private add(message: StepMessage, group: string | undefined): void {

@@ -91,10 +91,11 @@ function isUnrelated({ outcome }: PlayedScript, [first]: readonly Finding[]): bo
 /** Whether a witness has seen a wrong decision, or a check has found one of the case's rules or properties broken. */
 function isRuleBroken(
   { outcome, attempts, rules = [], endedUs = Infinity }: PlayedScript,
-  { properties }: ConformanceCase,
+  { properties, protocols }: ConformanceCase,
   checks: RunRecord['checks'],
 ): boolean {
-  const own: readonly string[] = [...rules, ...properties];
+  // A shared case tests one rule. Its further properties only need it for their ticks.
+  const own: readonly string[] = [...rules, ...(protocols ? properties.slice(0, 1) : properties)];
   const isDuring = (timeUs: number) => (attempts[0]?.[0]?.timeUs ?? 0) <= timeUs && timeUs <= endedUs;
   const violated = findingsOf(checks)
     .filter(({ anomaly }, at) => at === 0 || isDuring(provenAtUs(anomaly)))

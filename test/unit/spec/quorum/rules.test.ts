@@ -3,6 +3,7 @@ import quorum from '../../../../spec/quorum/protocol.js';
 import { QUORUM_INVARIANTS } from '../../../../spec/quorum/rules.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { QUORUM_RULES, QUORUM_WORDS, quorumProperty } from '../../../../src/core/contracts/quorum-properties.js';
+import { nightly } from '../../../support/nightly.js';
 import { counterexample, RULES_AND_DEFECTS } from './counterexample.js';
 
 describe('the rules of all quorum protocols', () => {
@@ -18,6 +19,10 @@ describe('the rules of all quorum protocols', () => {
     const { verdict, coverage } = explore(quorum.specification({ nodes: 2, terms: 2, log: 1, restarts: 1 }));
     expect(verdict).toBe('valid');
     expect(coverage.filter(({ distinct }) => distinct === 0)).toEqual([]);
+  });
+
+  nightly(it)('hold in every state of three nodes, whose quorums differ', () => {
+    expect(explore(quorum.specification(quorum.defaults)).verdict).toBe('valid');
   });
 
   it.each(RULES_AND_DEFECTS)('%s is broken by the defect %s', (rule, defect) => {
