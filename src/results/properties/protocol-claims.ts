@@ -196,6 +196,7 @@ export const PROTOCOL_CLAIMS: Readonly<Record<string, Claims>> = {
   'raft-partial': partialRaft('the recorded steps', 'needs more kinds of step (assay docs traces)'),
   'raft-messages': (check, run) =>
     isOfServers(check) ? serverMessages(check) : partialRaft('the messages', NEEDS_STEPS)(check, run),
+  [QUORUM_MESSAGES]: (check) => [conformanceOfMessages(check)],
   'server-logs': partialRaft('the logs', NEEDS_STEPS),
 };
 
