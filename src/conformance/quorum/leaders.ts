@@ -77,6 +77,13 @@ export function checkChosenKept(
   if (chosen?.value === undefined || !chosen.epoch.isBefore(epoch)) return;
   instance.context.checked('ChosenKept');
   if (chosen.value === value) return;
+  const commit = chosen.by.at(-1);
+  if (commit && commit.sentUs > message.sentUs) {
+    // The proposal was free when it was made.
+    const late = `${commit.from} committed ${instance.slotName(slot)} in ${chosen.epoch.name}, although ${epoch.name} had proposed another value`;
+    instance.context.report('ChosenKept', late, [...promisesOf(epoch, message), message, ...chosen.by]);
+    return;
+  }
   const title = `${message.from} proposed another value for ${instance.slotName(slot)} in ${epoch.name} than the one chosen in ${chosen.epoch.name}`;
   instance.context.report('ChosenKept', title, [...chosen.by, ...promisesOf(epoch, message), message]);
 }

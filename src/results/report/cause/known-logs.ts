@@ -33,9 +33,11 @@ export class KnownLogs {
   private readonly fromSlots = new Map<string, number | undefined>();
   /** The nodes that record each change of their logs. Their messages add nothing. */
   private readonly traced: ReadonlySet<NodeId>;
+  private readonly hasHoles: boolean;
 
   constructor(private readonly statements: Statements) {
     const changes = statements.all.filter(({ to, isStart, facts }) => !to && !isStart && facts.log);
+    this.hasHoles = statements.all.some(({ facts }) => facts.accepted?.slot !== undefined);
     this.traced = new Set(changes.length > 0 ? statements.all.map(({ from }) => from) : []);
   }
 
@@ -66,11 +68,22 @@ export class KnownLogs {
     if (facts.proposed) this.proposed(log, statement);
     else if (facts.log || facts.entries) this.reported(log, statement);
     if (accepted) this.accepted(log, statement, accepted.slot ?? accepted.upTo);
+    if (committed?.upTo !== undefined && this.hasHoles) this.forgetContested(log, committed.upTo);
     if (committed?.upTo !== undefined) log.committedUpTo = Math.max(log.committedUpTo, committed.upTo);
     if (committed?.slot !== undefined) {
       const { slot, value } = committed;
       log.committed.add(slot);
       if (value !== undefined && log.entries.get(slot)?.value !== value) log.entries.set(slot, { value });
+    }
+  }
+
+  /** A node may have learned that another value than its own was chosen, and a commit of many slots does not say which. */
+  private forgetContested(log: KnownLog, upTo: number): void {
+    if (upTo <= log.committedUpTo) return;
+    for (const [slot, own] of log.entries) {
+      if (slot <= log.committedUpTo || slot > upTo || log.committed.has(slot)) continue;
+      const isRival = (proposals: Proposals) => (proposals.get(slot) ?? own).value !== own.value;
+      if ([...this.sent.values()].some(isRival)) log.entries.set(slot, {});
     }
   }
 

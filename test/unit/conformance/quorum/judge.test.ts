@@ -138,6 +138,16 @@ describe('the rules of a leader', () => {
     expect(cluster.send('n3', 'n2', { epoch: 1, committed: { slot: 2 } }).broken).toEqual(['OneLeader']);
   });
 
+  it('blame the later of a commit and a proposal that contradict each other', () => {
+    const cluster = elect(committed(), 2, 'n3', 'n2').send('n3', 'n1', propose(2, 2, 'c'));
+    cluster.send('n1', 'n2', propose(1, 2, 'b')).send('n2', 'n1', accept(1, 2));
+    const { anomalies } = cluster.send('n1', 'n2', { epoch: 1, committed: { slot: 2 } }).result;
+    expect(anomalies.toSorted((one, other) => (one.fromUs ?? 0) - (other.fromUs ?? 0))).toMatchObject([
+      { kind: 'PromiseKept' },
+      { kind: 'ChosenKept', title: 'n1 committed slot 2 in ballot 1, although ballot 2 had proposed another value' },
+    ]);
+  });
+
   it('judge each instance by itself', () => {
     const cluster = new Transcript().send('n1', 'n2', { ...propose(1, 1, 'a'), instance: 1 });
     expect(cluster.send('n3', 'n2', { ...propose(1, 1, 'b'), instance: 2 }).broken).toEqual([]);

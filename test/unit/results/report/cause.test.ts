@@ -82,6 +82,16 @@ describe('the picture of the logs', () => {
       ['1a!', '1a', '2b'],
     ],
     [
+      'with holes, a commit of all slots up to one does not say which of two values was chosen',
+      [
+        ['12', propose(1, 7), 'lost'],
+        ['32', propose(2, 8)],
+        ['23', { epoch: 2, accepted: { slot: 1 } }],
+        ['12', { epoch: 3, promised: true, committed: { upTo: 1 } }],
+      ],
+      ['?!', '2b', '2b'],
+    ],
+    [
       'a promise that leaves an entry out removes it',
       [
         ['12', propose(1, 7)],
