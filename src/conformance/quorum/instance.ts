@@ -5,6 +5,7 @@ import {
   type FactMessage,
   showEpoch,
 } from '../../core/contracts/quorum-facts.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -22,18 +23,12 @@ export class SortedSlots {
   }
 
   takeUpTo(last: number): number[] {
-    const end = this.slots.findIndex((slot) => slot > last);
-    return this.slots.splice(0, end < 0 ? this.slots.length : end);
+    const end = firstIndexWhere(this.slots, (slot) => slot > last);
+    return this.slots.splice(0, end);
   }
 
   firstAfter(slot: number): number | undefined {
-    let [low, high] = [0, this.slots.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.slots[middle] as number) > slot) high = middle;
-      else low = middle + 1;
-    }
-    return this.slots[low];
+    return this.slots[firstIndexWhere(this.slots, (other) => other > slot)];
   }
 }
 
@@ -47,8 +42,9 @@ export class Acceptor {
   readonly wholeLog: Acceptances = {};
   /** The slots that it has accepted before any message showed their proposal. */
   readonly unplaced = new Set<number>();
-  /** How many syncs it had completed when it was first asked, and when the latest new value came. */
+  /** How many syncs it had completed when it was first asked for its promise. */
   syncsWhenAsked: number | undefined;
+  /** The latest slot with a new value, and how many syncs it had completed when that arrived. */
   fresh: { readonly slot: number; readonly syncs: number } | undefined;
 }
 

@@ -3,7 +3,12 @@ import { QuorumJudge } from '../../conformance/quorum/judge.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { VotersAt } from '../../core/contracts/member-changes.js';
 import type { NamedMessage, PeerMessages } from '../../core/contracts/peer-messages.js';
-import { compareEpochs, type FactMessage, type QuorumFacts } from '../../core/contracts/quorum-facts.js';
+import {
+  compareEpochs,
+  type FactMessage,
+  type QuorumFacts,
+  type QuorumProtocol,
+} from '../../core/contracts/quorum-facts.js';
 import { QUORUM_MESSAGES, QUORUM_WORDS } from '../../core/contracts/quorum-properties.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
@@ -44,6 +49,7 @@ type Numbered = FactMessage & { readonly id: number };
 
 /** Reads the messages of any quorum protocol by its adapter's `facts`, and hands them to the judge. */
 export class FactReader extends ConnectionFollower<readonly Numbered[]> {
+  private readonly protocol: QuorumProtocol;
   private readonly judge: QuorumJudge;
   /** The first violation of each rule, and one answer of each kind that was not durable. */
   private readonly findings = new Map<string, QuorumFinding>();
@@ -71,12 +77,13 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
         `Delete \`${ofRaft}\`, which is only for Raft. See \`assay docs quorum-protocols\`.`,
       );
     const sizes = quorumTable(declared.quorums, nodes.length, declared.voters);
+    this.protocol = declared.protocol ?? 'paxos';
     this.voters = new Voters(nodes, declared.voters);
     this.fewestVoters = this.voters.fewest(undefined);
     this.judge = new QuorumJudge({
       nodes,
       syncsOf,
-      words: QUORUM_WORDS[declared.protocol ?? 'paxos'],
+      words: QUORUM_WORDS[this.protocol],
       // Half of the voters are enough for one of the two quorums, if the other is larger.
       leastQuorum: (kind) => sizes?.[kind][this.fewestVoters - 1] ?? Math.ceil(this.fewestVoters / 2),
       sureQuorum: () =>
@@ -94,8 +101,8 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
         "half of the nodes counted as a quorum; `quorums: 'majority'` in `peerMessages` settles that");
     return verdictOnFacts({
       judge,
-      protocol: declared.protocol ?? 'paxos',
-      words: QUORUM_WORDS[declared.protocol ?? 'paxos'],
+      protocol: this.protocol,
+      words: QUORUM_WORDS[this.protocol],
       findings: [...this.findings.values()],
       unread: this.whyUnread(this.counts.judged === 0 ? this.firstForeign : undefined),
       unknownTypes: [...this.unknownTypes],
