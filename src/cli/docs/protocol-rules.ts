@@ -1,7 +1,7 @@
 import parallelRaft from '../../../spec/parallel-raft/protocol.js';
 import pbft from '../../../spec/pbft/protocol.js';
 import type { Protocol } from '../../../spec/protocol.js';
-import { QUORUM_INVARIANTS } from '../../../spec/quorum/rules.js';
+import { quorumInvariants } from '../../../spec/quorum/rules.js';
 import { tracedRaft } from '../../../spec/raft/traced.js';
 import type { Rule } from '../../../spec/specification.js';
 import { SAFETY_RULES as PARALLEL_RAFT_SAFETY } from '../../conformance/parallel-raft/safety/rules.js';
@@ -22,7 +22,7 @@ export function protocolRuleTopics(): Topic[] {
     ]),
     ...topicsOf('PBFT', [...rulesOf(withAllFeatures(pbft)), ...Object.values(PBFT_SAFETY)]),
     ...topicsOf('ParallelRaft', [...rulesOf(withAllFeatures(parallelRaft)), ...named(PARALLEL_RAFT_SAFETY)]),
-    ...topicsOf('all quorum protocols', QUORUM_INVARIANTS),
+    ...topicsOf('all quorum protocols', quorumInvariants()),
   ];
 }
 

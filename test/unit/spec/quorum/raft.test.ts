@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { entriesOf } from '../../../../spec/log.js';
-import { type Fact, type History, QUORUM_INVARIANTS, withFacts } from '../../../../spec/quorum/rules.js';
+import { type Fact, type History, quorumInvariants, withFacts } from '../../../../spec/quorum/rules.js';
 import type { RaftBounds } from '../../../../spec/raft/actions.js';
 import { DEFECTS, type Defect } from '../../../../spec/raft/defects.js';
 import { type RaftSpecification, raft } from '../../../../spec/raft/raft.js';
@@ -37,7 +37,7 @@ function underSharedRules(model: RaftSpecification): RaftSpecification {
     initial: { ...model.initial, nodes: model.initial.nodes.map((node) => ({ ...node, ...noted(node) })) },
     actions: model.actions.map(noting),
     handlers: model.handlers.map(noting),
-    invariants: QUORUM_INVARIANTS as unknown as RaftSpecification['invariants'],
+    invariants: quorumInvariants() as unknown as RaftSpecification['invariants'],
     stepInvariants: [],
   };
 }
