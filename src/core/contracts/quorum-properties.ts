@@ -24,7 +24,7 @@ export interface QuorumWords {
   readonly epoch: string;
   readonly slot: string;
   showSlot(slot: number): string;
-  /** Where the protocol's paper has a name of its own for a rule. */
+  /** Where the usual name of a rule stands for more in the protocol's paper. */
   readonly names?: Readonly<Partial<Record<QuorumRule, string>>>;
 }
 
@@ -36,7 +36,8 @@ export const QUORUM_WORDS: Readonly<Record<QuorumProtocol, QuorumWords>> = {
     epoch: 'epoch',
     slot: 'zxid',
     showSlot: (zxid) => `0x${zxid.toString(16)}`,
-    names: { OneLeader: 'Leadership', OneValue: 'Local Primary Order', ChosenKept: 'Primary Integrity' },
+    // Zab's Agreement is about the order in which transactions are delivered, which no message shows.
+    names: { Agreement: 'Commits agree' },
   },
 };
 
@@ -96,7 +97,7 @@ export const QUORUM_PAPERS: Readonly<Record<QuorumProtocol, { paper: string; sec
         OneValue: 'Phase 3',
         CommitQuorum: 'Phase 3',
         ChosenKept: 'Phases 1 and 2',
-        Agreement: 'property Agreement',
+        Agreement: 'Phase 3',
       },
     },
   };

@@ -31,7 +31,7 @@ const facts = {
   FOLLOWERINFO: ({ zxid }) => ({ lastPromise: zxid / PER_EPOCH }),
   LEADERINFO: ({ epoch }) => ({ epoch, asked: true }),
   // A server that has promised the epoch before, perhaps to another leader, reports no epoch of its own.
-  ACKEPOCH: ({ epoch, log }) => (log ? { epoch, promised: true, log } : {}),
+  ACKEPOCH: ({ epoch, log, mayVote }) => (log ? { epoch, promised: mayVote === true, log } : {}),
   DIFF: continues,
   TRUNC: continues,
   SNAP: continues,
@@ -66,6 +66,8 @@ type Body = NamedMessage['body'] & {
   readonly log?: QuorumFacts['log'];
   readonly inherited?: number | undefined;
   readonly voters?: number | undefined;
+  /** False if no configuration has given the sender a vote. */
+  readonly mayVote?: boolean;
 };
 
 /** What the connections of one cluster share. */
@@ -73,6 +75,15 @@ class Ensemble {
   readonly ids = new Map<NodeId, number>();
   /** For the zxid with which an epoch begins, the last transaction of the history that its leader inherited. */
   readonly inherited = new Map<number, number>();
+  /** The ids that have a vote in any configuration so far. A leader may count one that still takes itself for an observer. */
+  readonly participants = new Set<number>();
+
+  /** Counts the voters of a configuration. With groups and weights, a single one may be a quorum. */
+  votersIn(data: Buffer): number | undefined {
+    const text = data.toString('latin1');
+    for (const [, id] of text.matchAll(/server\.(\d+)=\S*:participant\b/g)) this.participants.add(Number(id));
+    return /group\.\d+=/.test(text) ? 1 : text.match(/:participant\b/g)?.length;
+  }
 
   /** A server may give the beginning of an epoch as its last zxid, and after a restart the transaction before that. */
   transactionAt(zxid: number): number {
@@ -125,7 +136,7 @@ class Link {
       case 'vote': {
         const isOwn = data.readInt32BE() === LOOKING && longAt(data, 4) === ensemble.ids.get(writer);
         const log = isOwn ? { epoch: longAt(data, 28), upTo: ensemble.transactionAt(longAt(data, 12)) } : undefined;
-        return { log, voters: votersIn(data) };
+        return { log, voters: ensemble.votersIn(data) };
       }
       case 'LEADERINFO':
         this.epoch = Math.floor(zxid / PER_EPOCH);
@@ -135,7 +146,10 @@ class Link {
       case 'SNAP':
         this.last = this.committed = ensemble.transactionAt(zxid);
         if (type !== 'ACKEPOCH' || data.readInt32BE() < 0) return undefined;
-        return { log: { epoch: data.readInt32BE(), upTo: this.last } };
+        return {
+          log: { epoch: data.readInt32BE(), upTo: this.last },
+          mayVote: !this.isObserver || ensemble.participants.has(ensemble.ids.get(writer) ?? -1),
+        };
       case 'PROPOSAL':
       case 'INFORM':
       case 'INFORMANDACTIVATE': {
@@ -143,7 +157,7 @@ class Link {
         // INFORMANDACTIVATE begins with the id of the next leader.
         const header = data.subarray(type === 'INFORMANDACTIVATE' ? 8 : 0).subarray(0, HEADER_BYTES);
         const isReconfig = header.readInt32BE(HEADER_BYTES - 4) === RECONFIG;
-        return { after: last, header, voters: isReconfig ? votersIn(data) : undefined };
+        return { after: last, header, voters: isReconfig ? ensemble.votersIn(data) : undefined };
       }
       case 'COMMIT':
         this.committed = Math.max(this.committed, zxid);
@@ -151,17 +165,11 @@ class Link {
       case 'NEWLEADER':
         this.synchronized = this.committed;
         if (last < zxid && !ensemble.inherited.has(zxid)) ensemble.inherited.set(zxid, last);
-        return { inherited: ensemble.inherited.get(zxid), voters: votersIn(data) };
+        return { inherited: ensemble.inherited.get(zxid), voters: ensemble.votersIn(data) };
       case 'ACK':
         return zxid % PER_EPOCH === 0 ? { zxid: this.synchronized } : undefined;
       default:
         return undefined;
     }
   }
-}
-
-/** Counts the voters of a configuration. With groups and weights, a single one may be a quorum. */
-function votersIn(data: Buffer): number | undefined {
-  const text = data.toString('latin1');
-  return /group\.\d+=/.test(text) ? 1 : text.match(/:participant\b/g)?.length;
 }

@@ -236,4 +236,25 @@ describe("Zab's rules", () => {
     ensemble.join(2, 3, 2, [current, SECOND]).send('DIFF', SECOND);
     expect(ensemble.broken).toEqual(broken);
   });
+
+  it.each([
+    ['observer', ['ElectionQuorum']],
+    ['participant', []],
+  ])('a leader whose only promise is that of an observer, which is listed as %s, breaks %j', (role, broken) => {
+    const { ensemble, n2 } = begun();
+    const lines = [`1=n1:2888:3888:${role}`, '2=n2:2888:3888:participant', '3=n3:2888:3888:participant'];
+    n2.send('NEWLEADER', zxid(1), lines.map((line) => `server.${line}\n`).join(''));
+    ensemble.join(1, 3, 2, [0, 0], 'OBSERVERINFO');
+    ensemble.join(2, 3, 2, [-1, SECOND]).send('DIFF', SECOND);
+    expect(ensemble.broken).toEqual(broken);
+  });
+
+  it("no tick has the name of one of Zab's properties, which are about the order of deliveries", () => {
+    const names =
+      begun()
+        .ensemble.reader.conclude()
+        .properties?.map(({ name }) => name) ?? [];
+    expect(names).toContain('One value per epoch');
+    expect(names.filter((name) => /Primary|Order|Integrity|^Agreement/.test(name))).toEqual([]);
+  });
 });
