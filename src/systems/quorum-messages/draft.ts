@@ -20,6 +20,7 @@ export interface Draft {
 }
 
 const COVERS_LATER = '/* if it also covers later slots, use `fromSlot` here, and `instance` nowhere */';
+const NO_SLOT = '/* add the `slot` of the first value, or Assay cannot compare the values */';
 const ANSWER = '(ok|ack|reply|resp|response|result|answer)';
 const ASK = '(req|request|args)?';
 
@@ -51,14 +52,11 @@ const FIELDS = {
  * to it. So each line is a guess until its user has confirmed it.
  */
 export function draftFacts(samples: ReadonlyMap<string, Sample>): Draft | undefined {
-  const lastNames = [...samples.keys()].map(keyOf);
-  const drafts = [...samples].map(([type, sample], at) => {
-    const key = lastNames.filter((each) => each === lastNames[at]).length > 1 ? type : (lastNames[at] as string);
-    return {
-      key: /^[a-z_]\w*$/i.test(key) ? key : sourceOf(key),
-      type,
-      facts: factsIn(type, sample, samples),
-    };
+  const placed = [...samples].map(([type, sample]) => place(type, sample, samples));
+  const drafts = placed.map(({ type, name, facts }) => {
+    const key =
+      placed.filter((other) => other.type.split('/').includes(name) || other.name === name).length > 1 ? type : name;
+    return { key: /^[a-z_]\w*$/i.test(key) ? key : sourceOf(key), type, facts };
   });
   if (!['proposed:', 'accepted:'].every((fact) => drafts.some(({ facts }) => facts?.includes(fact)))) return undefined;
   return {
@@ -69,6 +67,19 @@ export function draftFacts(samples: ReadonlyMap<string, Sample>): Draft | undefi
     ),
     unplaced: drafts.filter(({ facts }) => facts === undefined).map(({ type }) => type),
   };
+}
+
+/**
+ * The facts of a type, and the name that suggests them. The last name may be that of a message's only field, as in
+ * `NotAccepted/n`. As a key, it would also take other types from their lines.
+ */
+function place(type: string, sample: Sample, all: ReadonlyMap<string, Sample>) {
+  const outer = type.replace(/\/(?!answer$)[^/]*$/, '');
+  const [found] = [type, outer].flatMap((each) => {
+    const facts = factsIn(each, sample, all);
+    return facts === undefined ? [] : [{ type, name: keyOf(each), facts }];
+  });
+  return found ?? { type, name: type, facts: undefined };
 }
 
 function keyOf(type: string): string {
@@ -99,7 +110,7 @@ function factsIn(type: string, { body, request = {} }: Sample, all: ReadonlyMap<
     accepted: [(upTo ?? slot) && `accepted: ${ifGranted(upTo ? `{ upTo: ${upTo} }` : `{ slot: ${slot} }`)}`],
     asked: ['asked: true', fromSlot && `fromSlot: ${fromSlot}`],
     proposed: [
-      (values ?? value) && `proposed: { ${first ? `slot: ${first}, ` : ''}values: ${values ?? `[${value}]`} }`,
+      (values ?? value) && `proposed: { ${first ? `slot: ${first},` : NO_SLOT} values: ${values ?? `[${value}]`} }`,
       announced,
     ],
     committed: [slot ? `committed: { slot: ${slot}${value ? `, value: ${value}` : ''} }` : announced],

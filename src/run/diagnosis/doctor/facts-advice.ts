@@ -6,6 +6,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
 import { draftFacts, type Sample } from '../../../systems/quorum-messages/draft.js';
+import { keysOf } from '../../../systems/quorum-messages/fact-lines.js';
 import { FactReader } from '../../../systems/quorum-messages/fact-reader.js';
 import { ok, type StepResult, warning } from './step.js';
 
@@ -38,6 +39,16 @@ function describe(samples: ReadonlyMap<string, Sample>): string {
   return [...samples].map(([type, sample]) => `\n  ${type}: ${fieldsOf(sample).slice(0, 12).join(', ')}`).join('');
 }
 
+/** Names each line that would fit one of these types, if another line did not come first. */
+function describeHidden(types: Iterable<string>, lines: FactLines): string {
+  return [...types]
+    .map((type) => {
+      const [used, hidden] = new Set(keysOf(type).filter((key) => Object.hasOwn(lines, key)));
+      return hidden ? `\nFor ${type}, the line \`${used}\` overrides the line \`${hidden}\`.` : '';
+    })
+    .join('');
+}
+
 /** For an adapter with `facts`. */
 export function checkFacts(given: PeerMessages & { readonly facts: FactLines }, recorded: RecordedTraffic): StepResult {
   const { check, samples } = read(given, recorded);
@@ -49,7 +60,7 @@ export function checkFacts(given: PeerMessages & { readonly facts: FactLines }, 
     );
   if (samples.size > 0 && !check.lacks?.includes('the line `'))
     return warning(
-      `${judged}, but these types are unknown or guessed, which costs all ticks:${describe(samples)}`,
+      `${judged}, but these types are unknown or guessed, which costs all ticks:${describe(samples)}${describeHidden(samples.keys(), given.facts)}`,
       `Give each a line without \`isGuess\`. See ${MANUAL}.`,
     );
   return check.lacks ? warning(`the messages would not be checked: ${check.lacks}`, `See ${MANUAL}.`) : ok(judged);

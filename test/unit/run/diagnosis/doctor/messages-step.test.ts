@@ -109,9 +109,9 @@ describe("the doctor's step for another quorum protocol", () => {
     { type: 'accepted', ballot, slot: 1 },
     { type: 'gossip', load: 3 },
   );
-  const withFacts = (facts: FactLines) =>
+  const withFacts = (facts: FactLines, traffic = PAXOS) =>
     printed(
-      { 7000: PAXOS },
+      { 7000: traffic },
       catalogueOf({ ...REGISTERS, observation: { peerMessages: { decoder: 'json-lines', ports: 'all', facts } } }),
     );
   const drafted = async (): Promise<string> =>
@@ -130,6 +130,26 @@ describe("the doctor's step for another quorum protocol", () => {
     expect(await withFacts(runInNewContext(`(${draft})`))).toMatch(/^warning read 0 messages .* unknown or guessed/);
     const confirmed = draft.replaceAll(', isGuess: true', '').replace('() => undefined', '() => ({})');
     expect(await withFacts(runInNewContext(`(${confirmed})`))).toMatch(/^ok read 5 messages/);
+  });
+
+  describe('with a message whose only field looks like its type', () => {
+    const traffic = lines(
+      { AcceptDecide: { n: 2, entries: ['a'] } },
+      { Accepted: { n: 2, accepted_idx: 1 } },
+      { NotAccepted: { n: { n: 3, pid: 1 } } },
+    );
+
+    it("drafts its line under the message's name, and asks for a missing slot", async () => {
+      const text = await printed({ 7000: traffic });
+      expect(text).toMatch(/^ +NotAccepted: \(m\) => .* refused: true/m);
+      expect(text).toMatch(/^ +AcceptDecide: .* add the `slot`/m);
+    });
+
+    it('says which line overrides another', async () => {
+      expect(await withFacts({ n: () => undefined, NotAccepted: () => ({}) }, traffic)).toContain(
+        'For NotAccepted/n, the line `n` overrides the line `NotAccepted`.',
+      );
+    });
   });
 
   it('names a line that reads a wrong field', async () => {
