@@ -1,6 +1,6 @@
 // The rules of a commit: CommitQuorum and Agreement.
-import { compareEpochs, type FactMessage, type QuorumFacts } from '../../core/contracts/quorum-facts.js';
-import type { NodeId } from '../../core/kernel/ids.js';
+import type { FactMessage, QuorumFacts } from '../../core/contracts/quorum-facts.js';
+import { backersOf } from './backers.js';
 import type { EpochRecord, Instance } from './instance.js';
 import { checkChosenKept } from './leaders.js';
 
@@ -12,7 +12,10 @@ export function onCommitted(
   { slot, upTo, value }: NonNullable<QuorumFacts<number>['committed']>,
 ): void {
   const { seen } = instance.context;
-  const ownValue = (each: number): number | undefined => instance.offerOf(epoch, each)?.value;
+  const ownValue = (each: number): number | undefined => {
+    const { value: own = Number.NaN } = instance.offerOf(epoch, each) ?? {};
+    return Number.isNaN(own) ? undefined : own;
+  };
   const isLeader = epoch !== undefined && instance.leaderOf(epoch) === message.from;
   seen.commit = true;
   if (slot !== undefined) commit(instance, message, slot, value ?? (isLeader ? ownValue(slot) : undefined));
@@ -40,8 +43,10 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
       ]);
     return;
   }
-  const offers = record.offers.filter((offer) => offer.value === (value ?? offer.value));
-  seen.committedValue ||= value !== undefined && offers.length > 0;
+  const offers = record.offers.filter(
+    (offer) => value === undefined || offer.value === value || Number.isNaN(offer.value),
+  );
+  seen.committedValue ||= offers.some((offer) => offer.value === value);
   // The lines may give a commit's value in another form than a proposal's.
   if (offers.length === 0 && !seen.committedValue) return;
   const byEpoch = (one: EpochRecord, other: EpochRecord): number => (one.isBefore(other) ? 1 : -1);
@@ -49,9 +54,10 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
   const hasQuorum = (each: EpochRecord): boolean =>
     backersOf(instance, each, slot, message).length >= settings.leastQuorum('commit');
   // A new leader does not send the part of a whole log that its followers have.
-  const inheriting = (): EpochRecord[] =>
-    seen.wholeLogs ? [...instance.epochs.values()].filter((each) => !instance.offerOf(each, slot)) : [];
-  const founded = candidates.find(hasQuorum) ?? inheriting().findLast(hasQuorum);
+  const silent = (): EpochRecord[] => [...instance.epochs.values()].filter((each) => !instance.offerOf(each, slot));
+  const founded = context.slotless
+    ? [...candidates, ...silent()].sort(byEpoch).find(hasQuorum)
+    : (candidates.find(hasQuorum) ?? (seen.wholeLogs ? silent().findLast(hasQuorum) : undefined));
   const epoch = founded ?? candidates[0] ?? instance.latest;
   const offer = instance.offerOf(epoch, slot);
   const acceptances = settings.nodes.flatMap((node) => instance.acceptance('arrived', node, epoch, slot) ?? []);
@@ -76,37 +82,9 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
     );
   record.chosen = {
     epoch: founded || isJudged ? epoch : instance.latest,
-    value: value ?? (isClear || isOnly ? offer?.value : undefined),
+    value: value ?? (!context.slotless && (isClear || isOnly) ? offer?.value : undefined),
     by,
   };
   instance.chosen.add(slot);
   for (const each of record.offers) checkChosenKept(instance, slot, each, record.chosen);
-}
-
-/** The nodes of which somebody may know that they have accepted a slot in an epoch. */
-function backersOf(instance: Instance, epoch: EpochRecord, slot: number, commit?: FactMessage): NodeId[] {
-  const { context } = instance;
-  const leader = instance.leaderOf(epoch);
-  // The promises for a later epoch tell of acceptances whose own messages were lost.
-  const isOwnCount =
-    commit?.facts?.epoch !== undefined &&
-    compareEpochs(commit.facts.epoch, epoch.epoch) === 0 &&
-    commit.from === leader &&
-    !context.hadUnknown('to', leader, epoch.beganUs);
-  const isReported = epoch !== instance.latest && !isOwnCount;
-  return context.settings.nodes.filter(
-    (node) =>
-      node === leader ||
-      epoch.rivals.has(node) ||
-      instance.acceptance('arrived', node, epoch, slot) ||
-      epoch.of(node).unplaced.has(slot) ||
-      ((isReported || node === commit?.from) &&
-        (epoch.of(node).reached >= slot || context.hadUnknown('to', node, epoch.beganUs))) ||
-      context.hadUnknown('from', node, epoch.beganUs),
-  );
-}
-
-export function mayKnowChosen(instance: Instance, slot: number): boolean {
-  const least = instance.context.settings.leastQuorum('commit');
-  return !!instance.slots.get(slot)?.offers.some(({ epoch }) => backersOf(instance, epoch, slot).length >= least);
 }

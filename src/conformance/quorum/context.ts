@@ -39,6 +39,10 @@ export class JudgeContext {
   readonly evidence = new Map<QuorumRule, number>();
   /** A quorum is counted only once the messages have shown such a vote: the lines may leave it out on purpose. */
   readonly seen = { promise: false, acceptance: false, wholeLogs: false, commit: false, committedValue: false };
+  /** The first proposal that named no slot. From then on, a slot may have had proposals that its record lacks. */
+  slotless: FactMessage | undefined;
+  /** The first leader that was let off its election, because the members may have changed. */
+  appointed: string | undefined;
   readonly startsUs = new Map<NodeId, Micros[]>();
   /** When each node has last started without what it had stored. */
   readonly forgotUs = new Map<NodeId, Micros>();

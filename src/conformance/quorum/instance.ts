@@ -48,6 +48,19 @@ export class Acceptor {
   syncsWhenTold: number | undefined;
   /** The slots with a new value that it has not accepted yet, and how many syncs it had completed when each arrived. */
   readonly fresh: { readonly slot: number; readonly syncs: number }[] = [];
+  report: Report | undefined;
+}
+
+/** What the parts of one promise have reported of a log with holes, and what they had to. */
+export interface Report {
+  /** The latest part. */
+  message: FactMessage;
+  readonly owed: Map<number, { readonly offer: Offer; readonly acceptance: FactMessage }>;
+  /** The latest epoch that it has named for each slot. */
+  readonly told: Map<number, Epoch>;
+  /** Whether the lines do not say what some part holds. */
+  isOpaque: boolean;
+  hasArrived: boolean;
 }
 
 export interface Acceptances {
@@ -60,6 +73,10 @@ export class EpochRecord {
   request: FactMessage | undefined;
   /** The nodes that have led it beside its first leader. */
   readonly rivals = new Set<NodeId>();
+  /** The nodes that have sent its proposals again. They may have passed them on, or may think that they lead. */
+  readonly relays = new Set<NodeId>();
+  /** The highest slot that it has proposed. */
+  lastSlot: number | undefined;
   /** The promises that have arrived, by receiver and sender. */
   readonly promises = new Map<NodeId, Map<NodeId, FactMessage>>();
   /** The slots that it has proposed, until its leader commits them as a whole log. */
@@ -111,7 +128,7 @@ export class Instance {
   readonly epochs = new Map<number | string, EpochRecord>();
   latest: EpochRecord | undefined;
   readonly leaders = new EpochLeaders<{ readonly node: NodeId; readonly message: FactMessage }, EpochRecord>();
-  /** Each node's highest promise. Accepting a whole log is one too. */
+  /** Each node's highest promise. In some protocols, accepting a whole log is one too. */
   readonly promises = new Map<NodeId, { readonly epoch: EpochRecord; readonly message: FactMessage }>();
   /** The whole log that each node must still have. */
   readonly logs = new Map<NodeId, WholeLog>();

@@ -5,20 +5,58 @@ import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { onCommitted } from './commits.js';
 import { JudgeContext, type JudgeSettings } from './context.js';
-import { Instance, keyOf } from './instance.js';
-import { onLed, onProposed } from './leaders.js';
-import {
-  checkLastPromise,
-  checkReport,
-  noteAcceptance,
-  onAcceptanceSent,
-  onPromiseSent,
-  onProposalDelivered,
-} from './promises.js';
+import { type EpochRecord, Instance, keyOf } from './instance.js';
+import { onLed, onProposed, showsLeader } from './leaders.js';
+import { checkLastPromise, noteAcceptance, onAcceptanceSent, onPromiseSent, onProposalDelivered } from './promises.js';
+import { checkLog, noteReport } from './reports.js';
 import { noteHeard } from './syncs.js';
 
 /** So many instances are judged at a time. The oldest then give way. */
 const KEPT_INSTANCES = 10_000;
+
+/** One part of a message, with sure facts. */
+interface Said {
+  readonly instance: Instance;
+  readonly epoch: EpochRecord | undefined;
+  readonly message: FactMessage;
+  readonly facts: QuorumFacts<number>;
+}
+
+/** Each phase gets all parts of a message before the next one does, so a fact may rest on any of an earlier phase. */
+const PHASES: readonly ((said: Said, all: readonly Said[]) => void)[] = [
+  ({ instance, epoch, message, facts }) => {
+    if (!epoch) return;
+    if (facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
+    if (facts.proposed?.values.length && (facts.proposed.slot === undefined || message.isCounted))
+      instance.context.slotless ??= message;
+    if (facts.led ?? (facts.proposed && showsLeader(instance, epoch, message))) onLed(instance, epoch, message);
+  },
+  ({ instance, epoch, message, facts: { proposed } }) => {
+    if (epoch && proposed?.slot !== undefined) onProposed(instance, epoch, message, proposed);
+  },
+  ({ instance, epoch, message, facts: { accepted } }) => {
+    if (epoch && accepted) onAcceptanceSent(instance, epoch, message, accepted);
+  },
+  ({ instance, epoch, message, facts: { committed } }) => {
+    if (committed) onCommitted(instance, epoch, message, committed);
+  },
+  ({ instance, epoch, message, facts: { lastPromise, log, entries, promised } }, all) => {
+    if (lastPromise !== undefined) checkLastPromise(instance, message, lastPromise);
+    if (log) checkLog(instance, epoch, message, log);
+    const isBare = promised && !all.some((other) => other.epoch === epoch && other.facts.entries);
+    if (epoch && (entries || isBare)) noteReport(instance, epoch, message, entries);
+  },
+  ({ instance, epoch, message, facts }) => {
+    if (epoch && facts.promised) onPromiseSent(instance, epoch, message);
+  },
+];
+
+/** A request for promises comes first, and proposals in the order of their slots. */
+function inOrder(parts: readonly FactMessage[]): readonly FactMessage[] {
+  const rankOf = ({ facts }: FactMessage): number =>
+    facts?.asked ? Number.MIN_SAFE_INTEGER : (facts?.proposed?.slot ?? Number.MAX_SAFE_INTEGER);
+  return parts.length > 1 ? parts.toSorted((one, other) => rankOf(one) - rankOf(other)) : parts;
+}
 
 /**
  * Checks the rules of `spec/quorum/` on the facts of a cluster's messages, which it gets in the order of time. A violation
@@ -36,6 +74,11 @@ export class QuorumJudge {
   /** How often each rule could have been broken. */
   get evidence(): ReadonlyMap<QuorumRule, number> {
     return this.context.evidence;
+  }
+
+  /** What the judge has had to assume in the servers' favour. */
+  get assumed(): Pick<JudgeContext, 'slotless' | 'appointed'> {
+    return this.context;
   }
 
   startsOf(node: NodeId): readonly Micros[] {
@@ -58,36 +101,38 @@ export class QuorumJudge {
     if (mayHaveForgotten) this.context.forgotUs.set(node, timeUs);
   }
 
-  sent(message: FactMessage): void {
-    const { facts } = message;
-    if (!facts || facts.isGuess || this.forgotten.has(facts.instance)) return;
-    const instance = this.instanceOf(facts);
-    const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
-    if (epoch && facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
-    if (epoch && (facts.led ?? facts.proposed)) onLed(instance, epoch, message);
-    if (epoch && facts.proposed?.slot !== undefined) onProposed(instance, epoch, message, facts.proposed);
-    if (epoch && facts.accepted) onAcceptanceSent(instance, epoch, message, facts.accepted);
-    if (facts.committed) onCommitted(instance, epoch, message, facts.committed);
-    if (facts.lastPromise !== undefined) checkLastPromise(instance, message, facts.lastPromise);
-    if (facts.log || facts.entries) checkReport(instance, epoch, message, facts);
-    if (epoch && facts.promised) onPromiseSent(instance, epoch, message);
+  /** @param parts the facts of one message. Their order does not count. */
+  sent(parts: readonly FactMessage[]): void {
+    const sure: Said[] = [];
+    for (const message of inOrder(parts)) {
+      const { facts } = message;
+      if (!facts || facts.isGuess || this.forgotten.has(facts.instance)) continue;
+      const instance = this.instanceOf(facts);
+      const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
+      sure.push({ instance, epoch, message, facts });
+    }
+    for (const phase of PHASES) for (const said of sure) phase(said, sure);
   }
 
-  delivered(timeUs: Micros, message: FactMessage): void {
-    const { facts, from, to } = message;
+  /** @param parts the facts of one message */
+  delivered(timeUs: Micros, parts: readonly FactMessage[]): void {
     const { unknownUs } = this.context;
-    message.deliveredUs ??= timeUs;
-    if (!facts || facts.isGuess) {
-      unknownUs.from.set(from, timeUs);
-      unknownUs.to.set(to, timeUs);
-    } else if (facts.epoch !== undefined && !this.forgotten.has(facts.instance)) {
-      const instance = this.instanceOf(facts);
-      const epoch = instance.epochOf(facts.epoch, timeUs);
-      noteHeard(instance, epoch, message);
-      if (facts.promised) getOrAdd(epoch.promises, to, () => new Map()).set(from, message);
-      if (facts.proposed?.slot !== undefined) onProposalDelivered(instance, epoch, message, facts.proposed);
-      else if (facts.proposed) unknownUs.to.set(to, timeUs);
-      if (facts.accepted) noteAcceptance(instance, epoch, message, 'arrived');
+    for (const message of inOrder(parts)) {
+      const { facts, from, to } = message;
+      message.deliveredUs ??= timeUs;
+      if (!facts || facts.isGuess) {
+        unknownUs.from.set(from, timeUs);
+        unknownUs.to.set(to, timeUs);
+      } else if (facts.epoch !== undefined && !this.forgotten.has(facts.instance)) {
+        const instance = this.instanceOf(facts);
+        const epoch = instance.epochOf(facts.epoch, timeUs);
+        noteHeard(instance, epoch, message);
+        if (facts.promised) getOrAdd(epoch.promises, to, () => new Map()).set(from, message);
+        const { report } = facts.promised || facts.entries ? epoch.of(from) : {};
+        if (report) report.hasArrived = true;
+        if (facts.proposed) onProposalDelivered(instance, epoch, message, facts.proposed);
+        if (facts.accepted) noteAcceptance(instance, epoch, message, 'arrived');
+      }
     }
   }
 

@@ -1,6 +1,8 @@
 // The rules of a leader: OneLeader, ElectionQuorum, OneValue and ChosenKept.
 import type { FactMessage, Proposal } from '../../core/contracts/quorum-facts.js';
+import { electorsOf, mayKnowChosen } from './backers.js';
 import type { EpochRecord, Instance, Offer, SlotRecord } from './instance.js';
+import { checkReportsUsed } from './reports.js';
 
 export function onLed(instance: Instance, epoch: EpochRecord, message: FactMessage): void {
   const { context } = instance;
@@ -16,22 +18,54 @@ export function onLed(instance: Instance, epoch: EpochRecord, message: FactMessa
   checkElection(instance, epoch, message);
 }
 
+/**
+ * Whether a proposal shows that its sender leads. A follower may pass on what was proposed before: along a ring, or to a
+ * node that catches up.
+ */
+export function showsLeader(instance: Instance, epoch: EpochRecord, message: FactMessage): boolean {
+  const { context } = instance;
+  const { from: node, facts, isCounted } = message;
+  if (context.settings.traits.hasRaftLog || (instance.leaderOf(epoch) ?? node) === node) return true;
+  const { slot, values = [] } = facts?.proposed ?? {};
+  const isNew = (value: number, position: number): boolean =>
+    slot !== undefined && instance.slotOf(slot + position)?.offers.every((offer) => offer.value !== value) === true;
+  const isSure = !isCounted && !context.slotless && !context.hadUnknown('to', node, epoch.beganUs);
+  if (isSure && values.some(isNew)) return true;
+  epoch.relays.add(node);
+  return false;
+}
+
 function checkElection(instance: Instance, epoch: EpochRecord, message: FactMessage): void {
   const { context } = instance;
   const { from: node } = message;
-  // Nothing can have been accepted before the first epoch, so its leader may be fixed in advance.
-  const mayBeFixed = !epoch.request && ![...instance.epochs.values()].some((other) => other.isBefore(epoch));
-  if (!context.settings.traits.hasRaftLog && (mayBeFixed || !context.seen.promise)) return;
+  const { nodes, leastQuorum, traits } = context.settings;
+  const backers = electorsOf(instance, epoch, node);
+  const isElected = backers.length >= leastQuorum('election');
+  if (!traits.hasRaftLog) {
+    const earlier = (): EpochRecord[] => [...instance.epochs.values()].filter((other) => other.isBefore(epoch));
+    // Nothing can have been accepted before the first epoch, so its leader may be fixed in advance.
+    if (!context.seen.promise || (!epoch.request && earlier().length === 0)) return;
+    if (!isElected && !epoch.request && epoch.promises.size === 0 && mayHaveEnded(instance, earlier())) {
+      context.appointed ??= `${node} led ${epoch.name} without an election`;
+      return;
+    }
+  }
   context.checked('ElectionQuorum');
-  const { nodes, leastQuorum } = context.settings;
-  const promises = epoch.promises.get(node) ?? new Map<string, FactMessage>();
-  const backers = nodes.filter(
-    (each) =>
-      each === node || promises.has(each) || context.hadUnknown('from', each, epoch.request ? epoch.beganUs : 0),
-  );
-  if (backers.length >= leastQuorum('election')) return;
+  if (isElected) return;
   const title = `${node} led ${epoch.name} with the promises of at most ${backers.length} of ${nodes.length} nodes`;
-  context.report('ElectionQuorum', title, [epoch.request, ...promises.values(), message]);
+  context.report('ElectionQuorum', title, [epoch.request, ...promisesOf(epoch, message), message]);
+}
+
+/**
+ * Whether the last proposal of these epochs may be chosen. It may then have ended their configuration, and have named the
+ * first leader of the next (Viewstamped Replication Revisited §7.1.1).
+ */
+function mayHaveEnded(instance: Instance, epochs: readonly EpochRecord[]): boolean {
+  const [{ lastSlot } = {}] = epochs
+    .filter((each) => each.lastSlot !== undefined)
+    .sort((one, other) => (one.isBefore(other) ? 1 : -1));
+  if (instance.context.slotless) return true;
+  return lastSlot !== undefined && (!!instance.slots.get(lastSlot)?.chosen || mayKnowChosen(instance, lastSlot));
 }
 
 export function onProposed(
@@ -41,32 +75,40 @@ export function onProposed(
   { slot: first = 0, values, after }: Proposal<number>,
 ): void {
   const { context } = instance;
-  if (after !== undefined) checkGap(instance, epoch, message, after, first);
-  for (const [position, value] of values.entries()) {
-    const slot = first + position;
+  const { isCounted } = message;
+  if (after !== undefined && !isCounted) checkGap(instance, epoch, message, after, first);
+  for (const [position, given] of values.entries()) {
+    const [slot, value] = [first + position, isCounted ? Number.NaN : given];
     const record = instance.slotOf(slot);
     const own = instance.offerOf(epoch, slot);
-    if (own && Number.isNaN(own.value)) Object.assign(own, { value, message });
-    else if (own && !Number.isNaN(value)) {
+    if (own && !Number.isNaN(own.value)) {
+      if (Number.isNaN(value)) continue;
       context.checked('OneValue');
       if (own.value === value) continue;
       const title = `${message.from} proposed a second value for ${instance.slotName(slot)} in ${epoch.name}`;
       context.settings.onFinding({ rule: 'OneValue', slot, title, messages: [own.message, message] });
       // Entries after a wrong one are not trusted, or an honest sender would be blamed next.
       if (context.settings.traits.hasRaftLog) return;
+      continue;
     }
-    if (own || !record) continue;
-    const offer = { epoch, value, message, reached: [] };
-    if (record.offers.push(offer) === 1) instance.open.add(slot);
-    epoch.uncommitted.add(slot);
-    checkChosenKept(instance, slot, offer, record.chosen ?? chosenInSilence(instance, slot, record));
+    if (!record) continue;
+    const offer = own ? Object.assign(own, { value, message }) : { epoch, value, message, reached: [] };
+    if (!own) {
+      if (record.offers.push(offer) === 1) instance.open.add(slot);
+      epoch.uncommitted.add(slot);
+      epoch.lastSlot = Math.max(slot, epoch.lastSlot ?? slot);
+    }
+    if (Number.isNaN(value) || (record.offers.length === 1 && !record.chosen)) continue;
+    if (!record.chosen) checkReportsUsed(instance, epoch, message.from, slot);
+    checkChosenKept(instance, slot, offer, record.chosen ?? chosenInSilence(instance, slot, record, offer));
   }
 }
 
 /** A value is chosen once a quorum has accepted it, even if nobody has learned that. */
-function chosenInSilence(instance: Instance, slot: number, { offers }: SlotRecord): SlotRecord['chosen'] {
+function chosenInSilence(instance: Instance, slot: number, { offers }: SlotRecord, later: Offer): SlotRecord['chosen'] {
   const { context } = instance;
-  for (const { epoch, value, message } of offers.slice(0, -1)) {
+  for (const { epoch, value, message } of offers) {
+    if (!epoch.isBefore(later.epoch) || Number.isNaN(value)) continue;
     const acceptances = context.settings.nodes
       .map((node) => instance.acceptance('sent', node, epoch, slot))
       .filter((each) => context.binds(each));
@@ -81,7 +123,7 @@ export function checkChosenKept(
   { epoch, value, message }: Offer,
   chosen: SlotRecord['chosen'],
 ): void {
-  if (chosen?.value === undefined || !chosen.epoch.isBefore(epoch)) return;
+  if (chosen?.value === undefined || Number.isNaN(value) || !chosen.epoch.isBefore(epoch)) return;
   instance.context.checked('ChosenKept');
   if (chosen.value === value) return;
   const commit = chosen.by.at(-1);

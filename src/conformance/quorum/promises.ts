@@ -1,15 +1,12 @@
-// The rules of an acceptor: PromiseKept and PromiseComplete.
+// The rule of what a promise forbids: PromiseKept.
 import {
   compareEpochs,
   type Epoch,
   type FactMessage,
   type Proposal,
-  type QuorumFacts,
   type Slots,
-  showEpoch,
 } from '../../core/contracts/quorum-facts.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { mayKnowChosen } from './commits.js';
 import { type Acceptances, type EpochRecord, type Instance, upToIn } from './instance.js';
 import { checkAcceptanceSynced, checkPromiseSynced, noteValue } from './syncs.js';
 
@@ -36,8 +33,15 @@ export function onProposalDelivered(
   proposal: Proposal<number>,
 ): void {
   const { to: node } = message;
-  const { slot: first = 0, values, after = first - 1 } = proposal;
   const acceptor = epoch.of(node);
+  const isPlaced = proposal.slot !== undefined && !message.isCounted;
+  if (!isPlaced && !(instance.context.seen.wholeLogs && Number.isFinite(acceptor.reached))) {
+    instance.context.unknownUs.to.set(node, message.deliveredUs ?? message.sentUs);
+    return;
+  }
+  // A log without holes grows by no more than the values that reach it. So without a slot, this is the latest place for them.
+  const { slot: first = acceptor.reached + 1, after = first - 1 } = isPlaced ? proposal : {};
+  const { values } = proposal;
   const promised = instance.promises.get(node);
   const hasLeft = promised !== undefined && epoch.isBefore(promised.epoch) && instance.context.binds(promised.message);
   const log = instance.logs.get(node);
@@ -50,12 +54,10 @@ export function onProposalDelivered(
     instance.inherited.set(node, { epoch, upTo, message });
   // A proposal without values still asks for the log before it.
   for (let slot = first - Number(values.length === 0); slot < first + values.length; slot++) {
-    const offers = instance.slots.get(slot)?.offers ?? [];
-    const own = instance.context.seen.wholeLogs ? undefined : offers.find((offer) => offer.epoch === epoch);
+    const own = instance.context.seen.wholeLogs ? undefined : instance.offerOf(epoch, slot);
     if (own ? own.reached.includes(node) : slot <= acceptor.reached) continue;
-    const later = offers.map((offer) => epoch.isBefore(offer.epoch) && offer.acceptances?.get(node)?.sent);
-    const promise = hasLeft ? promised.message : later.find((each) => !!each && instance.context.binds(each));
-    if (promise) {
+    if (hasLeft) {
+      const promise = promised.message;
       const wouldShow = instance.context.seen.acceptance && mustRefuse(instance, epoch, slot, promise);
       if (wouldShow && !acceptor.barred.has(slot)) instance.context.checked('PromiseKept');
       acceptor.barred.set(slot, { proposal: message, promise });
@@ -80,7 +82,7 @@ export function onAcceptanceSent(instance: Instance, epoch: EpochRecord, message
   checkAcceptanceSynced(instance, epoch, message, accepted);
   noteAcceptance(instance, epoch, message, 'sent');
   if (slot !== undefined) return;
-  raisePromise(instance, epoch, message);
+  if (context.settings.traits.acceptingPromises) raisePromise(instance, epoch, message);
   const log = logs.get(node);
   if (!log || !context.binds(log.message) || log.epoch.isBefore(epoch) || (log.epoch === epoch && log.upTo < upTo))
     logs.set(node, { epoch, upTo, message });
@@ -109,7 +111,8 @@ export function noteAcceptance(
 function mustRefuse(instance: Instance, epoch: EpochRecord, slot: number, promise: FactMessage): boolean {
   const { context } = instance;
   const { chosen } = instance.slots.get(slot) ?? {};
-  const isChosen = chosen && (chosen.value === undefined || chosen.value === instance.offerOf(epoch, slot)?.value);
+  const isChosen =
+    chosen && (chosen.value === undefined || context.slotless || chosen.value === instance.offerOf(epoch, slot)?.value);
   const { fromSlot = slot } = instance.epochOf(promise.facts?.epoch ?? 0, promise.sentUs).request?.facts ?? {};
   return (
     context.binds(promise) && !context.hadUnknown('to', promise.from, epoch.beganUs) && !isChosen && slot >= fromSlot
@@ -134,58 +137,4 @@ export function checkLastPromise({ context, promises }: Instance, message: FactM
   context.checked('PromiseKept');
   const title = `${message.from} forgot in a restart that it had promised ${had.epoch.name}`;
   if (compareEpochs(reported, had.epoch.epoch) < 0) context.report('PromiseKept', title, [had.message, message]);
-}
-
-/** @param epoch that of the message */
-export function checkReport(
-  instance: Instance,
-  epoch: EpochRecord | undefined,
-  message: FactMessage,
-  { log, entries }: QuorumFacts,
-): void {
-  const { context } = instance;
-  const { from: node } = message;
-  // A message may be written long after it was made, but not by a later process, nor before an acceptance that it forbids.
-  const isDue = (accepted: EpochRecord, acceptance: FactMessage | undefined): acceptance is FactMessage =>
-    context.binds(acceptance) && (context.hasRestartedSince(acceptance) || (!!epoch && accepted.isBefore(epoch)));
-  const had = instance.logs.get(node);
-  if (log && had && isDue(had.epoch, had.message) && !context.hadUnknown('to', node, had.message.sentUs)) {
-    context.checked('PromiseComplete');
-    const reported = `a log up to ${instance.slotName(log.upTo)} from ${context.settings.words.epoch} ${showEpoch(log.epoch)}`;
-    const title = `${node} reported ${reported}, although it had accepted ${instance.slotName(had.upTo)} in ${had.epoch.name}`;
-    if ((compareEpochs(log.epoch, had.epoch.epoch) || log.upTo - had.upTo) < 0)
-      context.report('PromiseComplete', title, [had.message, message]);
-  }
-  if (log) checkInherited(instance, message, log);
-  if (!entries || !epoch) return;
-  const { fromSlot } = epoch.request?.facts ?? {};
-  const reported = new Map(entries.map((entry) => [entry.slot, entry.epoch]));
-  instance.open.slots = instance.open.slots.filter(
-    (slot) => instance.slots.has(slot) && !instance.slots.get(slot)?.chosen,
-  );
-  // A node may leave out what it knows to be chosen, and may have learned that in a way that Assay cannot see.
-  const mayKnowMore = fromSlot === undefined || !context.seen.commit || context.unknownUs.from.size > 0;
-  for (const slot of instance.open.slots.filter((each) => each >= (fromSlot ?? each)))
-    for (const offer of instance.slots.get(slot)?.offers ?? []) {
-      const acceptance = offer.acceptances?.get(node)?.sent;
-      if (!isDue(offer.epoch, acceptance) || (mayKnowMore && mayKnowChosen(instance, slot))) continue;
-      context.checked('PromiseComplete');
-      const its = reported.get(slot);
-      if (its !== undefined && compareEpochs(its, offer.epoch.epoch) >= 0) continue;
-      const title = `${node} promised ${epoch.name} without reporting that it had accepted ${instance.slotName(slot)} in ${offer.epoch.name}`;
-      context.report('PromiseComplete', title, [offer.message, acceptance, epoch.request, message]);
-    }
-}
-
-/** A node that has stored an epoch without its log may be elected before those that have the log. */
-function checkInherited(instance: Instance, message: FactMessage, log: NonNullable<QuorumFacts['log']>): void {
-  const { context } = instance;
-  const { from: node } = message;
-  const begun = instance.inherited.get(node);
-  if (!begun || compareEpochs(log.epoch, begun.epoch.epoch) !== 0) return;
-  const { sentUs } = begun.message;
-  if (sentUs <= (context.forgotUs.get(node) ?? -1) || context.hadUnknown('to', node, sentUs)) return;
-  context.checked('PromiseComplete');
-  const title = `${node} reported a log of ${begun.epoch.name} that ends at ${instance.slotName(log.upTo)}, although its leader began with ${instance.slotName(begun.upTo)}`;
-  if (log.upTo < begun.upTo) context.report('PromiseComplete', title, [begun.message, message]);
 }

@@ -34,7 +34,7 @@ export function noteValue(instance: Instance, epoch: EpochRecord, node: NodeId, 
   if (syncs === undefined) return;
   // The node may have stored the same value from an earlier epoch, unless values keep their epochs.
   const offers = traits.hasRaftLog ? undefined : instance.slots.get(slot)?.offers;
-  if (offers?.some((offer) => offer !== own && offer.value === own?.value)) return;
+  if (offers?.some((offer) => offer !== own && (offer.value === own?.value || instance.context.slotless))) return;
   const { fresh } = epoch.of(node);
   if (fresh.push({ slot, syncs }) > 2 * KEPT_VALUES) fresh.splice(0, KEPT_VALUES);
 }

@@ -2,6 +2,8 @@ import type { QuorumProtocol } from './quorum-facts.js';
 
 /** What the steps and the judge of messages must allow for in a protocol. */
 export interface ProtocolTraits {
+  /** To accept a log is to promise its epoch. In Paxos, only a request for a promise need raise the promise. */
+  readonly acceptingPromises?: true;
   /** A candidate raises its epoch and asks for promises without any peer's help. */
   readonly campaignsAlone?: true;
   /** An election picks the node with the best log, and only its winner asks for promises. */
@@ -18,8 +20,8 @@ export interface ProtocolTraits {
 }
 
 export const PROTOCOL_TRAITS: Readonly<Record<QuorumProtocol | 'raft', ProtocolTraits>> = {
-  raft: { campaignsAlone: true, hasRaftLog: true },
+  raft: { acceptingPromises: true, campaignsAlone: true, hasRaftLog: true },
   paxos: { campaignsAlone: true },
-  vsr: {},
-  zab: { electsBestLog: true, servesOnlyInSync: true, stepsDownOnReset: true },
+  vsr: { acceptingPromises: true },
+  zab: { acceptingPromises: true, electsBestLog: true, servesOnlyInSync: true, stepsDownOnReset: true },
 };

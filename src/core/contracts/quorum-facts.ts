@@ -31,13 +31,13 @@ export interface QuorumFacts<Value = unknown> {
   readonly promised?: boolean | undefined;
   /** What it reports as the highest epoch that it has promised. */
   readonly lastPromise?: Epoch | undefined;
-  /** What it reports of a log with holes: each slot from `fromSlot` on that it has accepted, with the epoch of that. */
+  /** What it reports of a log with holes: the slots from `fromSlot` on that it has accepted, each with its epoch. The parts of a promise add up. */
   readonly entries?: readonly { readonly slot: number; readonly epoch: Epoch }[] | undefined;
   /** What it reports of a log without holes: the epoch in which it was accepted as a whole, and its last slot. */
   readonly log?: { readonly epoch: Epoch; readonly upTo: number } | undefined;
   /** It turns a request down. The epoch is the sender's own. */
   readonly refused?: boolean | undefined;
-  /** It leads the epoch. Default: whether it has `proposed`. False for a node that passes its leader's proposals on. */
+  /** It leads the epoch. Default: whether it has `proposed` something that it cannot merely be passing on. */
   readonly led?: boolean | undefined;
   readonly proposed?: Proposal<Value> | undefined;
   /** With `proposed`: the last slot that the leader has taken over from earlier epochs. A `log` of this epoch must reach it. */
@@ -54,7 +54,7 @@ export interface QuorumFacts<Value = unknown> {
 
 /** Values for consecutive slots. In a log without holes, they replace all from `slot` on. */
 export interface Proposal<Value> {
-  /** The slot of the first value. Default: the one after the epoch's last proposal on this connection. */
+  /** The slot of the first value. Without it, the values are compared with no others. */
   readonly slot?: number | undefined;
   readonly values: readonly Value[];
   /** If slots are skipped, as between two epochs of Zab: the slot that precedes `slot` in the log. */
@@ -89,6 +89,8 @@ export interface FactMessage {
   readonly type: string;
   /** Absent if the message is unknown. */
   readonly facts?: QuorumFacts<number> | undefined;
+  /** Assay has counted the proposal's slot along its connection. That is wrong if the server drops or repeats a proposal. */
+  readonly isCounted?: true;
 }
 
 /** Negative if `one` is the earlier epoch. A number is a list of one part, and a missing part is the least. */

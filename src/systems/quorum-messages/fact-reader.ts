@@ -134,9 +134,10 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
     if (parts.every((part) => part && !part.isGuess)) this.counts.judged++;
     else this.noteUnknown(type, { body, request: asked });
     open.isOfProtocol = true;
-    return parts.map((part) => {
+    const messages = parts.map((part): Numbered => {
       const said = part && group !== undefined ? { instance: group, ...part } : part;
-      const facts = said?.proposed && said.proposed.slot === undefined ? continuing(own.last?.[0], said) : said;
+      const counted = said?.proposed && said.proposed.slot === undefined && continuing(own.last?.[0], said);
+      const facts = counted || said;
       // What a former process has written may be older than what the present one has forgotten.
       const isStale = isFormer && (facts?.promised || facts?.accepted || facts?.log);
       const message = {
@@ -145,15 +146,19 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
         sentUs: timeUs,
         type,
         facts: isStale ? { ...facts, isGuess: true } : facts,
+        ...(counted && { isCounted: true as const }),
       };
       // An unknown message may be a proposal too.
       if (!facts || facts.isGuess || facts.proposed) own.last = [message];
-      this.hand(message);
+      this.note(message);
       return message;
     });
+    this.judge.sent(messages);
+    for (const message of messages) this.settings.onMessage?.(message);
+    return messages;
   }
 
-  private hand(message: Numbered): void {
+  private note(message: Numbered): void {
     const { facts, type, sentUs, from } = message;
     if (facts?.epoch !== undefined && !facts.isGuess) {
       const hasInstance = facts.instance !== undefined;
@@ -167,15 +172,11 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
     if (facts?.voters) this.voters.noteSize(facts.voters);
     this.fewestVoters = Math.min(this.fewestVoters, this.voters.fewest(this.settings.votersAt?.(sentUs, from)));
     this.save(message);
-    this.judge.sent(message);
-    this.settings.onMessage?.(message);
   }
 
   protected delivered(timeUs: Micros, messages: readonly Numbered[]): void {
-    for (const message of messages) {
-      this.save({ delivered: message.id, timeUs });
-      this.judge.delivered(timeUs, message);
-    }
+    for (const message of messages) this.save({ delivered: message.id, timeUs });
+    this.judge.delivered(timeUs, messages);
   }
 
   protected isForeign(_: string, why: string): boolean {
@@ -186,7 +187,7 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
   protected skipped(timeUs: Micros, link: Link, { connection }: WrittenBytes, foreign?: string): void {
     if (foreign === undefined) return;
     this.noteUnknown(`unreadable bytes on port ${connection.port}`);
-    this.judge.delivered(timeUs, { ...link, sentUs: timeUs, type: 'unread' });
+    this.judge.delivered(timeUs, [{ ...link, sentUs: timeUs, type: 'unread' }]);
   }
 
   private noteUnknown(type: string, sample: Sample = { body: {} }): void {
@@ -206,10 +207,10 @@ export class FactReader extends ConnectionFollower<readonly Numbered[]> {
   }
 }
 
-/** Puts a proposal without a slot behind the last one on its connection. Without such a one, its slot stays unknown. */
-function continuing(last: FactMessage | undefined, facts: QuorumFacts<number>): QuorumFacts<number> {
+/** Puts a proposal without a slot behind the last one on its connection, for the steps and the pictures. Undefined if there is none. */
+function continuing(last: FactMessage | undefined, facts: QuorumFacts<number>): QuorumFacts<number> | undefined {
   const { epoch, proposed, instance, isGuess } = last?.facts ?? {};
   const isSame = epoch !== undefined && compareEpochs(epoch, facts.epoch ?? 0) === 0 && instance === facts.instance;
-  if (!isSame || isGuess || proposed?.slot === undefined) return facts;
+  if (!isSame || isGuess || proposed?.slot === undefined) return undefined;
   return { ...facts, proposed: { values: [], ...facts.proposed, slot: proposed.slot + proposed.values.length } };
 }

@@ -35,7 +35,7 @@ const NEEDS_CHANGE = 'try --nemesis partition:shape=isolate-leader';
 /** The unit of each rule's evidence, and why a run may have none. */
 const EVIDENCE: Readonly<Record<QuorumRule, readonly [unit: string, ifNone: string]>> = {
   PromiseKept: ['check', `no proposal reached a node that had promised more; ${NEEDS_CHANGE}`],
-  PromiseComplete: ['report', `no promise had to report an acceptance; ${NEEDS_CHANGE}`],
+  PromiseComplete: ['report', `no election rested on a promise that had to report an acceptance; ${NEEDS_CHANGE}`],
   ElectionQuorum: ['election', `no leader was elected; ${NEEDS_CHANGE}`],
   OneLeader: ['leader', 'no node led'],
   OneValue: ['comparison', 'no value was sent twice'],
@@ -43,6 +43,8 @@ const EVIDENCE: Readonly<Record<QuorumRule, readonly [unit: string, ifNone: stri
   ChosenKept: ['comparison', `no later leader has sent a chosen value; ${NEEDS_CHANGE}`],
   Agreement: ['comparison', 'no value was committed twice'],
 };
+
+const COMPARE_VALUES: readonly QuorumRule[] = ['OneValue', 'ChosenKept', 'Agreement'];
 
 /** The rule whose tick an answer without a sync costs. */
 const NEEDS_SYNC: Readonly<Record<string, QuorumRule>> = { vote: 'PromiseKept', acknowledgement: 'PromiseComplete' };
@@ -85,17 +87,22 @@ export function verdictOnFacts(reading: Reading): CheckResult {
   return { ...base, verdict: 'valid', summary, ...(node && { caveat: 'warning', suspect: { timeUs, node } }) };
 }
 
-function judgedProperty(
-  rule: QuorumRule,
-  { judge, words, findings, doubtOfQuorums }: Reading,
-  unread?: string,
-  unknown?: string,
-): JudgedProperty {
+/** What Assay has had to assume in checking a rule. */
+function doubtOf(rule: QuorumRule, { judge, doubtOfQuorums }: Reading): string | undefined {
+  const { slotless, appointed } = judge.assumed;
+  if (rule === 'ElectionQuorum' && appointed) return `${appointed}, which only a change of members allows`;
+  if (rule.endsWith('Quorum')) return doubtOfQuorums;
+  if (slotless && COMPARE_VALUES.includes(rule))
+    return `the line for ${slotless.type} gives no \`slot\`, so its values were compared with no others`;
+  return undefined;
+}
+
+function judgedProperty(rule: QuorumRule, reading: Reading, unread?: string, unknown?: string): JudgedProperty {
+  const { judge, words, findings } = reading;
   const [unit, ifNone] = EVIDENCE[rule];
   const times = unread === undefined ? (judge.evidence.get(rule) ?? 0) : 0;
   const unsynced = findings.find(({ place }) => place && NEEDS_SYNC[place] === rule)?.title;
-  const lacks =
-    unread ?? unknown ?? (times === 0 ? ifNone : (unsynced ?? (rule.endsWith('Quorum') ? doubtOfQuorums : undefined)));
+  const lacks = unread ?? unknown ?? (times === 0 ? ifNone : (unsynced ?? doubtOf(rule, reading)));
   return {
     ...quorumProperty(rule, words),
     evidence: { count: times, unit },

@@ -69,13 +69,14 @@ describe('PromiseKept', () => {
   });
 
   it.each([
-    [2, ['PromiseKept']],
-    [3, []],
-  ])('takes an acceptance of slot 2 for a promise of that slot alone: slot %i', (slot, broken) => {
-    const cluster = elect(committed(new Transcript(3)), 2, 'n1', 'n2')
+    ['paxos', accept, []],
+    ['paxos', acceptLog, []],
+    ['vsr', acceptLog, ['PromiseKept']],
+  ] as const)('takes an acceptance for a promise only if the protocol does: %s', (protocol, acceptance, broken) => {
+    const cluster = elect(committed(new Transcript(3, { protocol }), acceptance), 2, 'n1', 'n2')
       .send('n1', 'n3', propose(2, 2, 'c'))
-      .send('n3', 'n1', accept(2, 2));
-    expect(cluster.send('n1', 'n3', propose(1, slot, 'b')).send('n3', 'n1', accept(1, slot)).broken).toEqual(broken);
+      .send('n3', 'n1', acceptance(2, 2));
+    expect(cluster.send('n1', 'n3', propose(1, 2, 'b')).send('n3', 'n1', acceptance(1, 2)).broken).toEqual(broken);
   });
 });
 
@@ -84,13 +85,31 @@ describe('PromiseComplete', () => {
     committed(undefined, acceptance)
       .send('n1', 'n2', propose(1, 2, 'b'))
       .send('n2', 'n1', acceptance(1, 2));
+  /** The leader of epoch 2 takes the promises for complete. */
+  const goesOn = (cluster: Transcript) => cluster.send('n3', 'n2', propose(2, 2, 'b'));
 
   it.each([
     [[{ slot: 2, epoch: 1 }], []],
     [[{ slot: 1, epoch: 1 }], ['PromiseComplete']],
     [[{ slot: 2, epoch: 0 }], ['PromiseComplete']],
   ])('needs each slot that is not committed: %j', (entries, broken) => {
-    expect(elect(accepted(accept), 2, 'n3', 'n2', { entries }).broken).toEqual(broken);
+    expect(goesOn(elect(accepted(accept), 2, 'n3', 'n2', { entries })).broken).toEqual(broken);
+  });
+
+  it.each([
+    ['an entry', { epoch: 2, promised: true, entries: [{ slot: 2, epoch: 1 }] }],
+    ['a commit', { committed: { slot: 2, value: 'b' } }],
+    ['what the lines do not say', { epoch: 2, promised: true }],
+    ['an unknown type', { type: 'more' }],
+  ])('waits for a further part, which has %s', (_, part) => {
+    const cluster = elect(accepted(accept), 2, 'n3', 'n2', { entries: [] }).send('n2', 'n3', part);
+    expect(goesOn(cluster).broken).toEqual([]);
+  });
+
+  it('does not count what an earlier process has reported to nobody', () => {
+    const cluster = accepted(accept).send('n3', 'n2', { epoch: 2, asked: true, fromSlot: 1 });
+    cluster.write('n2', 'n3', { epoch: 2, promised: true, entries: [{ slot: 2, epoch: 1 }] }, 'lost');
+    expect(goesOn(elect(cluster.restart('n2'), 2, 'n3', 'n2', { entries: [] })).broken).toEqual(['PromiseComplete']);
   });
 
   it.each([
@@ -105,7 +124,7 @@ describe('PromiseComplete', () => {
     const cluster = committed()
       .send('n1', 'n3', propose(1, 2, 'b'))
       .send('n2', 'n3', accept(1, 2));
-    expect(elect(cluster, 2, 'n3', 'n2', { entries: [] }).broken).toEqual([]);
+    expect(goesOn(elect(cluster, 2, 'n3', 'n2', { entries: [] })).broken).toEqual([]);
   });
 
   it('allows for a log that a later leader had begun to replace', () => {
@@ -125,6 +144,25 @@ describe('the rules of a leader', () => {
     expect(
       new Transcript().send('n2', 'n3', { epoch: 1, promised: true }).send('n1', 'n2', propose(0, 1, 'a')).broken,
     ).toEqual([]);
+  });
+
+  it.each([
+    ['a chosen value', [], []],
+    ['an open proposal', [propose(1, 2, 'b')], ['ElectionQuorum']],
+  ])('let a new configuration begin without an election only after %s', (_, open, broken) => {
+    const cluster = committed();
+    for (const proposal of open) cluster.write('n1', 'n2', proposal, 'lost');
+    expect(cluster.send('n2', 'n3', { epoch: [2, 0], led: true }).broken).toEqual(broken);
+    if (broken.length === 0)
+      expect(lacksOf(cluster, 'ElectionQuorum')).toContain('n2 led ballot 2.0 without an election');
+  });
+
+  it('do not take a node that passes a proposal on for a leader', () => {
+    const cluster = committed()
+      .send('n1', 'n2', propose(1, 2, 'b'))
+      .send('n2', 'n3', propose(1, 1, 'a', 'b'));
+    expect(cluster.broken).toEqual([]);
+    expect(cluster.send('n2', 'n3', propose(1, 3, 'c')).broken).toContain('OneLeader');
   });
 
   it('allow one leader, which another node may help', () => {
@@ -300,17 +338,38 @@ describe('an answer without a sync since its request', () => {
 });
 
 describe("an adapter's lines", () => {
-  it('place a proposal without a slot behind the last one on its connection, and nowhere on another', () => {
-    const next = { epoch: 1, proposed: { values: ['b'] } };
-    expect(
-      committed()
-        .send('n1', 'n2', next)
-        .send('n1', 'n3', propose(1, 2, 'c')).broken,
-    ).toEqual(['OneValue']);
-    const cluster = committed();
-    cluster.write('n1', 'n2', next, 'new')();
-    expect(lacksOf(cluster, 'OneLeader')).toBeUndefined();
-    expect(cluster.send('n1', 'n3', propose(1, 2, 'c')).broken).toEqual([]);
+  describe('without the slot of a proposal', () => {
+    const next = (value: string) => ({ epoch: 1, proposed: { values: [value] } });
+    const synchronized = () => committed(undefined, acceptLog);
+
+    it.each([accept, acceptLog])(
+      'make no violation of a counted slot, and cost the ticks of the values',
+      (acceptance) => {
+        // A repeated synchronization rewinds the count, so that `c` seems to be for slot 2.
+        const cluster = committed(undefined, acceptance)
+          .send('n1', 'n2', next('b'))
+          .send('n1', 'n2', propose(1, 1, 'a'))
+          .send('n1', 'n2', next('c'))
+          .send('n2', 'n1', acceptance(1, 2))
+          .send('n2', 'n1', acceptance(1, 3))
+          .send('n1', 'n2', { epoch: 1, committed: { upTo: 3 } });
+        expect(elect(cluster, 2, 'n3', 'n2').send('n3', 'n2', propose(2, 1, 'a', 'b', 'c')).broken).toEqual([]);
+        for (const rule of ['OneValue', 'ChosenKept']) expect(lacksOf(cluster, rule)).toContain('gives no `slot`');
+      },
+    );
+
+    it('still show a commit without a quorum', () => {
+      const cluster = synchronized().send('n1', 'n2', next('b'));
+      expect(cluster.send('n1', 'n2', { epoch: 1, committed: { upTo: 2 } }).broken).toEqual(['CommitQuorum']);
+    });
+
+    it.each([
+      [2, []],
+      [3, ['PromiseKept']],
+    ])('still show that a log has grown beyond all that came before a promise: up to %i', (upTo, broken) => {
+      const cluster = elect(synchronized().send('n1', 'n2', next('b')), 2, 'n3', 'n2').send('n1', 'n2', next('c'));
+      expect(cluster.send('n2', 'n1', acceptLog(1, upTo)).broken).toEqual(broken);
+    });
   });
 
   it('compare ballots part by part, and values without regard to the order of their fields', () => {

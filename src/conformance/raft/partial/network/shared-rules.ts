@@ -43,7 +43,7 @@ export class SharedRules {
 
   /** Returns the findings that these facts bring. */
   sent({ node, peer, event }: SeenMessage, facts: QuorumFacts<number>): readonly QuorumFinding[] {
-    this.judge.sent({ id: event.line, from: node.id, to: peer, sentUs: event.timeUs ?? 0, type: event.name, facts });
+    this.judge.sent([{ id: event.line, from: node.id, to: peer, sentUs: event.timeUs ?? 0, type: event.name, facts }]);
     if (this.findings.length === 0) return NONE;
     const { findings } = this;
     this.findings = [];
@@ -53,7 +53,7 @@ export class SharedRules {
   delivered({ node, peer, event }: SeenMessage, facts: QuorumFacts<number>): void {
     const sentUs = event.timeUs ?? 0;
     const message: FactMessage = { id: event.line, from: peer, to: node.id, sentUs, type: event.name, facts };
-    this.judge.delivered(sentUs, message);
+    this.judge.delivered(sentUs, [message]);
   }
 
   /** Hands over a vote or an acknowledgement, which the node must have stored. */

@@ -1,0 +1,42 @@
+// Who may have voted. These counts err on the high side, so a quorum that they miss is surely missing.
+import { compareEpochs, type FactMessage } from '../../core/contracts/quorum-facts.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { EpochRecord, Instance } from './instance.js';
+
+/** The nodes whose promises for an epoch a leader may have. */
+export function electorsOf({ context }: Instance, epoch: EpochRecord, leader: NodeId): NodeId[] {
+  const promises = epoch.promises.get(leader);
+  const sinceUs = epoch.request ? epoch.beganUs : 0;
+  return context.settings.nodes.filter(
+    (node) => node === leader || promises?.has(node) || context.hadUnknown('from', node, sinceUs),
+  );
+}
+
+/** The nodes of which somebody may know that they have accepted a slot in an epoch. */
+export function backersOf(instance: Instance, epoch: EpochRecord, slot: number, commit?: FactMessage): NodeId[] {
+  const { context } = instance;
+  const leader = instance.leaderOf(epoch);
+  // The promises for a later epoch tell of acceptances whose own messages were lost.
+  const isOwnCount =
+    commit?.facts?.epoch !== undefined &&
+    compareEpochs(commit.facts.epoch, epoch.epoch) === 0 &&
+    commit.from === leader &&
+    !context.hadUnknown('to', leader, epoch.beganUs);
+  const isReported = epoch !== instance.latest && !isOwnCount;
+  return context.settings.nodes.filter(
+    (node) =>
+      node === leader ||
+      epoch.rivals.has(node) ||
+      epoch.relays.has(node) ||
+      instance.acceptance('arrived', node, epoch, slot) ||
+      epoch.of(node).unplaced.has(slot) ||
+      ((isReported || node === commit?.from) &&
+        (epoch.of(node).reached >= slot || context.hadUnknown('to', node, epoch.beganUs))) ||
+      context.hadUnknown('from', node, epoch.beganUs),
+  );
+}
+
+export function mayKnowChosen(instance: Instance, slot: number): boolean {
+  const least = instance.context.settings.leastQuorum('commit');
+  return !!instance.slots.get(slot)?.offers.some(({ epoch }) => backersOf(instance, epoch, slot).length >= least);
+}
