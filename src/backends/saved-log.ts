@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { type DataFile, type ServerLogLine, savedDataFile } from '../core/contracts/server-logs.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { makeFolder } from '../core/reading/files.js';
-import { hideSecretsInLines } from '../core/secrets/hide-secrets.js';
+import { LogHider } from '../core/secrets/hide-secrets.js';
 import type { ClusterOptions } from './cluster.js';
 
 /** Where a backend saves files, if the run is saved. */
@@ -12,8 +12,8 @@ export type SaveTarget = Pick<ClusterOptions, 'folder' | 'onWriteError'>;
 /** Writes a node's log, without secrets, into the run's folder, where the report finds it. */
 export function saveLog(run: SaveTarget, node: NodeId, lines: readonly Required<ServerLogLine>[]): void {
   if (run.folder === undefined) return;
-  const texts = hideSecretsInLines(lines.map(({ text }) => text));
-  saveFile(run, join('nodes', `${node}.log`), texts.map((text) => `${text}\n`).join(''));
+  const hider = new LogHider();
+  saveFile(run, join('nodes', `${node}.log`), lines.map(({ text }) => `${hider.hide(text)}\n`).join(''));
   saveFile(run, join('nodes', `${node}.times`), lines.map(({ timeUs }) => `${timeUs}\n`).join(''));
 }
 

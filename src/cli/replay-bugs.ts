@@ -26,6 +26,7 @@ import { catalogueFor } from '../run/catalogue/overridden-plugins.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { BISECT_SKIP, EXIT } from './exit-codes.js';
+import type { PackFlags } from './flags/secrets-flags.js';
 import { flagsOfStoredSystem, givenSystemOptions } from './flags/system-flags.js';
 import { loadPlugins } from './load-plugins.js';
 import { performCampaign } from './perform-campaign.js';
@@ -47,7 +48,7 @@ export async function replayFolder(
     if (!(error instanceof AssayError)) throw error;
     session.note(`The migrated schedules were not stored: ${error.message}.`);
   }
-  const { pack, packSecret: secrets } = command.opts<{ pack?: string; packSecret?: string[] }>();
+  const { pack, ...flags } = command.opts<PackFlags & { pack?: string }>();
   if (pack === undefined) return;
   const { performPack } = await import('./perform-pack.js');
   const shown = news.flatMap(({ name, runId }) => (runId ? { name, runId } : []));
@@ -56,7 +57,7 @@ export async function replayFolder(
     const played = await store.open(runId).readRecord();
     const file = shown.length === 1 && /\.(tar\.gz|tgz)$/.test(pack) ? pack : join(pack, `${name}.tar.gz`);
     if (played.virtualTime)
-      await performPack(played, { file, secrets }, catalogue, session).catch((error: unknown) => session.fail(error));
+      await performPack(played, { ...flags, file }, catalogue, session).catch((error: unknown) => session.fail(error));
     else session.note(`${name} gets no archive, because it does not run in the simulator.`);
   }
 }

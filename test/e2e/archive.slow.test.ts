@@ -1,3 +1,4 @@
+import { execSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -81,12 +82,13 @@ describe.skipIf(await lacksSupervisor())('the crash of a server that a script st
     symlinkSync('../store/naming', join(first, 'node_modules/naming'));
     cpSync(join(NATIVE_GUESTS, 'systems'), join(first, 'lib'), { recursive: true });
     await compileC('keeper.c', first);
+    execSync('git init -q && git add end port', { cwd: first });
     const flags = '--backend sim --nemesis none --time-limit 1s --recovery 1s --rate 50 --seed 1 --json'.split(' ');
     const { stdout, stderr, exitCode } = await assay(first, ['run', 'started', ...flags], pathOf(first));
     expect(exitCode, stderr).toBe(1);
     id = JSON.parse(stdout).id;
     const variables = { ...pathOf(first), TOKEN: 'variable-secret' };
-    packing = await assay(first, ['replay', id, '--pack', archive], variables);
+    packing = await assay(first, ['replay', id, '--pack', archive, '--pack-file', '../beside'], variables);
     renameSync(first, join(dirname(first), 'checkout'));
     renameSync(dirname(first), dirname(moved));
   });

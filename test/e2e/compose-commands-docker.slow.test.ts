@@ -61,6 +61,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
   it('packs such a run with the files of its images, so that it replays without the project and the engine', async () => {
     const [folder, home, shell] = [project(), temporaryFolder(), { PASSWORD: 'open-sesame' }];
     await run(folder, KILL, shell);
+    execaSync('sh', ['-c', 'git init -q && git add compose.yml tests'], { cwd: folder });
     const packing = await assay(folder, ['replay', 'latest', '--pack', join(home, 'run.tgz')], shell);
     expect(packing.stdout).toMatch(/image \w+: \/bin\/sh\n/);
     expect(gunzipSync(readFileSync(join(home, 'run.tgz'))).includes(shell.PASSWORD)).toBe(false);

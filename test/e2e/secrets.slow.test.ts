@@ -17,6 +17,7 @@ const FILES: Readonly<Record<string, string>> = {
 cd "$(dirname "$0")"
 . ./.env
 cat tls/server.pem .env settings
+tr -d '\\n' < conf/server.yaml
 echo "started with $* and $JOIN_TOKEN"
 echo "connecting with $DB_PASSWORD and $(cat "$TOKEN_AT")"
 test "$(cat tls/server.pem .env mounted/token | cksum)" = "$(cat sum)"
@@ -27,6 +28,7 @@ exec "$OLDPWD/keeper" "$1"
   '.env': 'DB_PASSWORD=made-up-dotenv\n',
   'tls/server.pem': KEY,
   'mounted/0001': 'made-up-linked',
+  'conf/server.yaml': 'auth:\n  tokens:\n    n1: made-up-nested\n',
   settings: 'upstream = pg://app:made-up-url@db\n',
   'systems/guarded.ts': `import { z } from 'assay/plugin';
     import keeper from '../lib/keeper.ts';
@@ -38,7 +40,9 @@ exec "$OLDPWD/keeper" "$1"
 
 function textOf(file: string): string {
   const bytes = readFileSync(file);
-  return (file.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('latin1');
+  const text = (file.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('latin1');
+  // A report has its data compressed.
+  return text.replace(/(?<=id="data">)[^<]+/, (data) => gunzipSync(Buffer.from(data, 'base64')).toString());
 }
 
 /** Each file below the folder that has a secret, with the secret. */
@@ -68,6 +72,7 @@ describe.skipIf(await lacksSupervisor())('the secrets of a server that crashes',
     mkdirSync(home);
     cpSync(join(NATIVE_GUESTS, 'systems'), join(project, 'lib'), { recursive: true });
     await compileC('keeper.c', project);
+    execSync('git init -q && git add settings conf', { cwd: project });
     const flags = '--backend sim --nemesis none --time-limit 1s --recovery 1s --rate 50 --seed 1'.split(' ');
     run = await assay(project, ['run', 'guarded', ...flags, '--password', 'made-up-option'], JOIN);
     packing = await assay(project, ['replay', 'latest', '--pack', archive], ALL);
@@ -90,8 +95,12 @@ describe.skipIf(await lacksSupervisor())('the secrets of a server that crashes',
 
   it('are left out of its archive, and named', () => {
     expect(leaksIn(dirname(archive))).toEqual([]);
-    expect(packing.stdout).toContain(`Left out, because they look like secrets:
+    expect(packing.stdout).toContain(`Left out, because they are not code, and git does not track them:
+  ./sum
+To pack a file that has no secret, add it to git, or name it or its folder: --pack-file sum
+Left out, because they look like secrets:
   ./.env (a file of variables)
+  ./conf/server.yaml (contains a secret)
   ./mounted/0001 (a file of credentials)
   ./settings (contains a secret)
   ./tls/server.pem (a private key)
@@ -109,10 +118,11 @@ describe.skipIf(await lacksSupervisor())('the secrets of a server that crashes',
 
   it('come into an archive only by name', async () => {
     const file = join(top, 'with-key.tar.gz');
-    const names = ['--pack-secret', 'tls/server.pem', '--pack-secret', 'sum'];
-    const { stderr } = await assay(project, ['replay', 'latest', '--pack', file, ...names], ALL);
+    const names = ['--pack-secret', 'tls/server.pem', '--pack-secret', 'start.sh', '--pack-file', '.'];
+    const { stdout, stderr } = await assay(project, ['replay', 'latest', '--pack', file, ...names], ALL);
     expect(textOf(file)).toContain(KEY);
     expect(textOf(file)).not.toContain('made-up-');
-    expect(stderr).toContain('--pack-secret sum');
+    expect(stderr).toContain('--pack-secret start.sh');
+    expect(stdout).toMatch(/KiB {2}\.\/sum\n/);
   });
 });

@@ -12,10 +12,13 @@ export interface MachineCommand {
   readonly command: NodeCommand | undefined;
 }
 
-/** The machines of a cluster of the default size, so that a build does not depend on a run's number of nodes. */
-export function defaultMachinesOf(system: System, options: unknown): MachineCommand[] {
+/** The machines of a cluster. It has the default size unless told, so that a build does not depend on a run's nodes. */
+export function defaultMachinesOf(
+  system: System,
+  options: unknown,
+  nodes: readonly NodeId[] = nodeIds(system.defaultNodes),
+): MachineCommand[] {
   const { guest, image } = nodeTraitsOf(system);
-  const nodes = nodeIds(system.defaultNodes);
   // An adapter may refuse these options with that many nodes.
   const ofNode = (id: NodeId): MachineCommand => ({
     id,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { programOptionsIn } from '../../core/contracts/program-options.js';
 import { getOrAdd, groupBy } from '../../core/kernel/maps.js';
+import { hideSecrets } from '../../core/secrets/hide-secrets.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { TestedOptions } from '../../results/store/tested.js';
 import { type Catalogue, findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
@@ -28,7 +29,7 @@ export function testedOptionsOf(run: RunOptions, catalogue: Catalogue): TestedOp
     )
       continue;
     const text = value === undefined ? 'not set' : typeof value === 'object' ? JSON.stringify(value) : `${value}`;
-    options[`--${flagName(name)}`] = { tried: [text], ...(choices && { choices }) };
+    options[`--${flagName(name)}`] = { tried: [choices ? text : hideSecrets(text)], ...(choices && { choices }) };
   }
   const { virtualTime } = traitsOf(run.backend, catalogue);
   const unpromised = unpromisedChecks(system, parsed, { nodes: run.nodes, virtualTime });

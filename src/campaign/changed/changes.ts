@@ -65,7 +65,7 @@ export function describeChanges(changes: SetupChanges | undefined): string | und
 function changeOfLaunch({ configuration: before }: TestedSetup, { configuration: now }: TestedSetup): string[] {
   if (!before || !now || before.hash === now.hash) return [];
   // Older versions stored the secrets.
-  const earlier = hideSecretsIn(before.commandLine);
+  const earlier = hideSecretsIn(before.commandLine, 'given');
   const differences = [
     ...wordsOnlyIn(earlier, now.commandLine, 'without'),
     ...wordsOnlyIn(now.commandLine, earlier, 'with'),

@@ -18,7 +18,7 @@ import { compareReplay, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../c
 import { concludeReplay } from '../conclude-replay.js';
 import { confirmFixFlag, knownFailuresFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
-import { packSecretFlag, secretsFlag } from '../flags/secrets-flags.js';
+import { type PackFlags, packFileFlag, packSecretFlag, secretsFlag } from '../flags/secrets-flags.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verboseFlag } from '../flags/verbose-flag.js';
@@ -33,7 +33,7 @@ const TIMES_ELSEWHERE = 5;
 /** The replay and the nearby tries of a schedule that no longer fails with other options, or on another machine. */
 const TIMES_NEARBY = 6;
 
-interface ReplayFlags {
+interface ReplayFlags extends PackFlags {
   readonly results: string;
   readonly bisect?: boolean;
   readonly onBase?: boolean;
@@ -42,7 +42,6 @@ interface ReplayFlags {
   readonly times?: number;
   readonly backend?: string;
   readonly pack?: string;
-  readonly packSecret?: readonly string[];
 }
 
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
@@ -66,6 +65,7 @@ export function addReplayCommand(program: Command, session: Session): void {
         'also write an archive (.tar.gz) that replays on another machine without your project; for a folder of bugs, write a folder of archives',
       ).conflicts('backend'),
     )
+    .addOption(packFileFlag())
     .addOption(packSecretFlag())
     .addOption(trustFlag().conflicts('backend'))
     .addOption(secretsFlag())
@@ -88,6 +88,7 @@ export function addReplayCommand(program: Command, session: Session): void {
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
+      if (flags.packFile && flags.pack === undefined) session.noteUnused('--pack-file', 'it needs --pack');
       if (flags.packSecret && flags.pack === undefined) session.noteUnused('--pack-secret', 'it needs --pack');
       if (flags.onBase) return await (await import('../replay-bugs.js')).replayOnBase(run, store, session, command);
       if (flags.bisect || isBugFolder(run)) {
@@ -118,7 +119,7 @@ export function addReplayCommand(program: Command, session: Session): void {
       if (pack !== undefined)
         await (await import('../perform-pack.js')).performPack(
           shown,
-          { file: pack, secrets: flags.packSecret },
+          { ...flags, file: pack },
           loaded.catalogue,
           session,
         );

@@ -122,7 +122,7 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
 }
 
 /** Flags that the commands which repeat a run got after users could pass them on to a system. Add every new one. */
-const LEFT_TO_SYSTEMS: readonly string[] = ['--verbose', '--secrets', '--pack-secret'];
+const LEFT_TO_SYSTEMS: readonly string[] = ['--verbose', '--secrets', '--pack-secret', '--pack-file'];
 
 /**
  * For a command that repeats a stored run, whose system is not known yet: adds the options of every system that the

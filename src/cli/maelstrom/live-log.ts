@@ -2,6 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
+import { LogHider } from '../../core/secrets/hide-secrets.js';
 import type { RunEnvironment } from '../../run/context/environment.js';
 import { JOURNAL_FILE } from '../../systems/maelstrom/journal.js';
 import type { TestFlags } from './test-flags.js';
@@ -23,13 +24,17 @@ export function liveLog(
 }
 
 function stderrLog(print: (line: string) => void): Listeners {
-  const streams = new Map<NodeId, { readonly decoder: StringDecoder; begun: string }>();
+  const streams = new Map<NodeId, { readonly decoder: StringDecoder; readonly hider: LogHider; begun: string }>();
   return {
     onStderr(node, bytes) {
-      const stream = getOrAdd(streams, node, () => ({ decoder: new StringDecoder(), begun: '' }));
+      const stream = getOrAdd(streams, node, () => ({
+        decoder: new StringDecoder(),
+        hider: new LogHider(),
+        begun: '',
+      }));
       const lines = (stream.begun + stream.decoder.write(bytes)).split(/\r?\n/);
       stream.begun = (lines.at(-1) ?? '').length < LONGEST_LINE ? (lines.pop() ?? '') : '';
-      for (const line of lines) print(`${node} stderr: ${line}`);
+      for (const line of lines) print(`${node} stderr: ${stream.hider.hide(line)}`);
     },
   };
 }

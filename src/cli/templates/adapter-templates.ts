@@ -14,7 +14,7 @@ import type { ComposeMachine } from '../../run/catalogue/compose/start-and-volum
 import { BYZANTINE_IMPORTS, byzantineFields, LEAST_NODES } from './byzantine-templates.js';
 import { ComposeReferences } from './compose-references.js';
 import { type KnownServer, knownServer, portIn } from './known-servers.js';
-import { literal, quoted, RawSource, TODO, urlFrom } from './literals.js';
+import { literal, quoted, RawSource, SPREAD, TODO, urlFrom } from './literals.js';
 
 const GUESSED_PORT = 8080;
 
@@ -214,6 +214,8 @@ function commandOf({ service, command, env, files }: ServiceContainer, { folder,
     name,
     references.valueOrCall(value, 'variable', service, name),
   ]);
+  const absent = references.callForAbsentVariables(service);
+  if (absent) variables.push([SPREAD, absent]);
   const texts = Object.entries(files).map(([place, { text, path }]) => [
     place,
     path === undefined

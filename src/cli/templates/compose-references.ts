@@ -1,4 +1,5 @@
-import { mapSettings, secretsIn } from '../../core/secrets/find-secrets.js';
+import { mapSettings, secretsIn } from '../../core/secrets/plain-data.js';
+import { secretsOfFile } from '../../core/secrets/secret-files.js';
 import type { ComposeSettings } from '../../run/catalogue/compose/index.js';
 import type { Project } from '../../run/catalogue/compose/project.js';
 import { shellWords } from '../../run/catalogue/compose/shell-words.js';
@@ -22,12 +23,26 @@ export class ComposeReferences {
 
   /** The value itself, or a call that gets it if it has a variable's value or a secret. */
   valueOrCall<Value>(value: Value, getter: keyof ComposeSettings, service: string, name?: string): Value | RawSource {
-    if (this.isCopyable(name === undefined ? value : { [name]: value })) return value;
+    const inherits = (getter === 'image' || getter === 'postStart') && this.absentOf(service, getter).length > 0;
+    const isSecretFile = getter === 'file' && secretsOfFile(String(name), String(value)).length > 0;
+    if (!inherits && !isSecretFile && this.isCopyable(name === undefined ? value : { [name]: value })) return value;
     this.isUsed = true;
     return new RawSource(`compose.${getter}(${[service, name ?? []].flat().map(quoted).join(', ')})`);
   }
 
-  /** What the calls need at the top of an adapter in `folder`. Ask after the last {@link valueOrCall}. */
+  /** A call that gets the service's variables that have no value now, and may have one later. */
+  callForAbsentVariables(service: string): RawSource | undefined {
+    const names = this.absentOf(service, 'variables');
+    if (names.length === 0) return undefined;
+    this.isUsed = true;
+    return new RawSource(`compose.variables(${quoted(service)}, [${names.map(quoted).join(', ')}])`);
+  }
+
+  private absentOf(service: string, part: 'variables' | 'image' | 'postStart'): string[] {
+    return [...new Set(this.project.absentVariables.get(service)?.[part])];
+  }
+
+  /** What the calls need at the top of an adapter in `folder`. Ask after the last call has been made. */
   header(places: readonly string[], folder: string): { imports: string; declaration: string } | undefined {
     if (!this.isUsed) return undefined;
     const files = literal(
@@ -46,7 +61,7 @@ const compose = readCompose(${files}${needs.length > 0 ? `, ${literal({ needs },
   private isFilled(data: unknown): boolean {
     const texts: string[] = [];
     let isFilled = false;
-    mapSettings(data, (name, value) => {
+    mapSettings(data, ({ name, value }) => {
       texts.push(value);
       isFilled ||= this.filled.has(`${name}=${value}`);
       return value;

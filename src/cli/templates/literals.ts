@@ -7,6 +7,9 @@ export class RawSource {
   constructor(readonly text: string) {}
 }
 
+/** The key of a field whose value {@link literal} spreads into the object. */
+export const SPREAD = '...';
+
 export function quoted(text: string): string {
   return `'${JSON.stringify(text)
     .slice(1, -1)
@@ -29,6 +32,7 @@ export function literal(value: unknown, indent: string, used = indent.length + 1
   const items = Array.isArray(value)
     ? value.map((item) => literal(item, inner))
     : Object.entries(value).flatMap(([name, field]) => {
+        if (name === SPREAD) return [SPREAD + literal(field, inner)];
         const key = /^[a-z_]\w*$/i.test(name) ? name : quoted(name);
         return field === undefined ? [] : [`${key}: ${literal(field, inner, inner.length + key.length + 3)}`];
       });

@@ -59,6 +59,7 @@ function ofCompose(name: string, flags: AdapterFlags, folder: string): Omit<NewA
     );
   }
   const places = namedFiles(flags.compose ?? '', folder);
+  const { ofShell, absent } = setup.project.variables;
   const origin = places.map((path) => relative(folder, path) || 'the compose file').join(' and ');
   return {
     source: composeAdapterSource({ name, folder: join(folder, 'systems'), isByzantine }, setup, { places, origin }),
@@ -67,7 +68,7 @@ function ofCompose(name: string, flags: AdapterFlags, folder: string): Omit<NewA
     machines: describeMachines(setup),
     nodes: Object.fromEntries(setup.members.map(({ id, service }) => [id, service])),
     leftOut: setup.leftOut,
-    ofShell: [...setup.project.variables.ofShell],
+    ofShell: [...new Set([...ofShell, ...absent])],
   };
 }
 

@@ -1,7 +1,8 @@
 // A value that a replay needs cannot just be hidden. It is stored as `secret(VARIABLE)`, and read from that variable.
 import { AssayError } from '../kernel/errors.js';
-import { mapSettings, replaceSecrets } from './find-secrets.js';
+import { replaceSpans } from './find-secrets.js';
 import { rememberSecrets } from './hide-secrets.js';
+import { mapSettings, type Setting, secretSpansOf } from './plain-data.js';
 import { isSecretSetting } from './settings.js';
 
 type Variables = Record<string, string | undefined>;
@@ -16,17 +17,21 @@ const REFERENCE = /secret\(([A-Za-z_]\w*)\)/g;
  * withReferences('dbUrl', 'pg://app:hunter2@db', {}); // pg://app:secret(ASSAY_SECRET_DB_URL)@db
  * withReferences('password', 'hunter2', { DB_PASSWORD: 'hunter2' }); // secret(DB_PASSWORD)
  */
-export function withReferences(name: string, value: string, variables: Variables): string {
-  const words = name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').match(/[a-z\d]+/gi) ?? ['ARGUMENT'];
-  const own = `ASSAY_SECRET_${words.join('_').toUpperCase()}`;
-  const refer = (secret: string): string => {
+export function withReferences<Data>(name: string, data: Data, variables: Variables): Data {
+  const refer = (secret: string, setting: string): string => {
+    const words = setting.replace(/(?<=[a-z])(?=[A-Z])/g, '_').match(/[a-z\d]+/gi) ?? ['ARGUMENT'];
+    const own = `ASSAY_SECRET_${words.join('_').toUpperCase()}`;
     const holders = Object.keys(variables).filter(
       (each) =>
-        variables[each] === secret && /^\w+$/.test(each) && (each.startsWith(own) || isSecretSetting(each, secret)),
+        variables[each] === secret &&
+        /^\w+$/.test(each) &&
+        (each.startsWith(own) || isSecretSetting(each, secret, 'given')),
     );
     return referenceTo(secret, holders.sort()[0] ?? own, variables);
   };
-  return isSecretSetting(name, value) ? refer(value) : replaceSecrets(value, refer);
+  const change = (setting: Setting): string =>
+    replaceSpans(setting.value, secretSpansOf(setting, 'given'), (secret) => refer(secret, setting.name));
+  return mapSettings(data, change, name);
 }
 
 /** Stores a secret in a variable, whose name gets a number if another value has it. */
@@ -51,7 +56,7 @@ export function variablesReferredToBy(data: unknown): string[] {
  * @throws AssayError `bad-option` if a variable is not set
  */
 export function withSecrets<Data>(data: Data, variables: Readonly<Variables>, owner: string): Data {
-  return mapSettings(data, (name, value) =>
+  return mapSettings(data, ({ name, value }) =>
     value.replace(REFERENCE, (_, variable: string) => {
       const secret = variables[variable];
       if (secret === undefined)

@@ -1,6 +1,8 @@
+import { parseConfiguration } from '../reading/configuration.js';
 import { findSecrets, hasPrivateKey } from './find-secrets.js';
 import { hasKnownSecret } from './hide-secrets.js';
-import { isSecretSetting } from './settings.js';
+import { secretsIn } from './plain-data.js';
+import { hasRandomRun, mayNameSecret } from './settings.js';
 
 /** Why a file is a secret, in words that follow its name. */
 export type SecretKind = 'a private key' | 'a file of variables' | 'a file of credentials' | 'contains a secret';
@@ -11,8 +13,6 @@ export const INSTALLED =
 
 const CODE = /\.([cm]?[jt]sx?|py|rb|pl|pm|php|lua|go|rs|java|exs?|erl|c|h|cc|cpp|md|html|map|proto)$/;
 const EXAMPLE = /\.(example|sample|template|dist)$/;
-
-const CONFIGURATION = /\.(ya?ml|properties|ini|conf|cfg)$/;
 
 /** Such as `key.pem`, `nodekey` and `priv_validator_key.json`. Many protocols store a key without a header that gives it away. */
 const NAMED_KEY =
@@ -30,7 +30,7 @@ const BY_NAME: readonly (readonly [RegExp, SecretKind])[] = [
   ],
   [/(?<!trust[^/]*)(\.(jks|jceks)|keystore)$/i, 'a private key'],
   [
-    /(\/(\.(netrc|pgpass|npmrc|pypirc|git-credentials|erlang\.cookie|vault-token)|\.?htpasswd|kubeconfig|\.kube\/config|\.docker\/config\.json)|\.(creds|tfvars|tfstate))$/,
+    /(\/(\.(netrc|pgpass|npmrc|pypirc|git-credentials|erlang\.cookie|vault-token)|\.?htpasswd|pgpass(\.conf)?|kubeconfig|\.kube\/config|\.docker\/config\.json)|\.(creds|tfvars|tfstate))$/,
     'a file of credentials',
   ],
   [
@@ -49,11 +49,15 @@ const MOST_TEXT = 2 ** 20;
 /**
  * Why a file must not be passed on, if its name or its content says so.
  *
- * @param path its absolute path, as its program sees it
+ * @param path its absolute path as its program sees it, or that from the project's folder
  * @param pieces its content in Latin-1. The first piece has all of a small file, and further ones overlap.
+ * @param isInstalled whether it is of a published package, whose examples and tests have made-up secrets
  */
-export function secretKindOf(path: string, pieces: Iterable<string>): SecretKind | undefined {
-  const isInstalled = INSTALLED.test(path);
+export function secretKindOf(
+  path: string,
+  pieces: Iterable<string>,
+  isInstalled = INSTALLED.test(path),
+): SecretKind | undefined {
   let isFirst = true;
   for (const piece of pieces) {
     const isBinary = piece.includes('\0');
@@ -72,9 +76,8 @@ function kindOfFile(path: string, content: string, isInstalled: boolean): Secret
   if (isBinaryKey(content) || /^PuTTY-User-Key-File|^(?=.*"kty"\s*:).*"[dk]"\s*:\s*"/s.test(content.slice(0, 9999)))
     return 'a private key';
   const isPublic = CODE.test(path) || EXAMPLE.test(path) || CERTIFICATES.test(content) || content.startsWith('\x7fELF');
-  const named = isPublic ? undefined : BY_NAME.find(([pattern]) => pattern.test(path))?.[1];
-  if (named && !(isInstalled && named === 'a file of credentials')) return named;
-  if (!isPublic && !isInstalled && (NAMED_KEY.test(path) || IN_KEY_FOLDER.test(path))) return 'a private key';
+  const named = isPublic ? undefined : kindByName(path, isInstalled);
+  if (named) return named;
   if (content.includes('\0') || content.length > MOST_TEXT || CERTIFICATES.test(content)) return undefined;
   // Stock configuration files show passwords in their comments.
   const text = isInstalled || path.startsWith('/etc/') ? content.replace(/^\s*[#;].*$/gm, '') : content;
@@ -84,24 +87,49 @@ function kindOfFile(path: string, content: string, isInstalled: boolean): Secret
   return hasSecret ? 'contains a secret' : undefined;
 }
 
-/** The secret values in a small file, which a program that reads it may print. */
-export function secretsOfFile(path: string, content: string): string[] {
-  if (content.includes('\0') || CODE.test(path) || EXAMPLE.test(path)) return [];
-  const found = settingsIn(path, content);
-  const isOneValue = /^[^\s=]+=*\s*$/.test(content) && kindOfFile(path, content, false) !== undefined;
-  return found.length === 0 && isOneValue ? [content.trim()] : found;
+function kindByName(path: string, isInstalled = false): SecretKind | undefined {
+  const kind = BY_NAME.find(([pattern]) => pattern.test(path))?.[1];
+  if (isInstalled) return kind === 'a file of credentials' ? undefined : kind;
+  return kind ?? (NAMED_KEY.test(path) || IN_KEY_FOLDER.test(path) ? 'a private key' : undefined);
 }
 
+/**
+ * The secret values in a small file, which a program that reads it may print.
+ *
+ * @param isAllSecret whether a setting such as `--password-file` names it
+ */
+export function secretsOfFile(path: string, content: string, isAllSecret = false): string[] {
+  if (content.includes('\0') || EXAMPLE.test(path)) return [];
+  const found = settingsIn(path, content);
+  const isPublic = CODE.test(path) || content.startsWith('#!') || CERTIFICATES.test(content);
+  const kind = !isPublic && (isAllSecret || kindByName(path));
+  if (!kind || kind === 'a file of variables') return found;
+  const values = secretsIn(
+    { secret: parseConfiguration(path, content) ?? content.replace(/^#.*/gm, '').split('\n') },
+    'file',
+  );
+  // A file such as `keys.txt` may also list the keys of a store.
+  return [...found, ...(kind === 'a private key' && values.length > 1 ? values.filter(hasRandomRun) : values)];
+}
+
+/** The parser finds what stands below a secret's key. The text also has comments, and values as they are spelled. */
 function settingsIn(path: string, text: string): string[] {
-  const found = findSecrets(text, CODE.test(path) ? 'code' : 'text').map(({ start, end }) => text.slice(start, end));
-  // Unlike in a log, a value may have several words without quotes.
-  const lines = CONFIGURATION.test(path)
-    ? [...text.matchAll(/^[ \t-]{0,80}([\w.-]+)[ \t]*[:=][ \t]*(\w[^#\r\n]*)/gm)]
-    : [];
-  return [
-    ...found,
-    ...lines.flatMap(([, name = '', value = '']) => (isSecretSetting(name, value.trim()) ? value.trim() : [])),
-  ];
+  const isCode = CODE.test(path);
+  const found = findSecrets(text, isCode ? 'code' : 'file').map((span) => text.slice(...span));
+  if (isCode || !mayNameSecret(text)) return found;
+  const values = secretsIn(withKnownSections(parseConfiguration(path, text)), 'file');
+  // A value may be folded over several lines, which a program prints as they are.
+  const ends = text.split('\n').map((line) => line.replace(/^\s*([\w.-]+\s*[:=]\s*)?["']?|["'\\\s]+$/g, ''));
+  return [...found, ...values, ...ends.filter((end) => /\s/.test(end) && values.some((value) => value.includes(end)))];
+}
+
+/** The `secrets` of a compose file are only names and paths. The `data` of a Secret of Kubernetes are secrets. */
+function withKnownSections(data: unknown): unknown {
+  if (Array.isArray(data)) return data.map(withKnownSections);
+  const { kind, services, secrets: _, ...rest } = Object(data);
+  if (kind === 'Secret') return [data, { secret: [rest.data, rest.stringData] }];
+  const all = Object.values(Object(services)).map((service) => ({ ...Object(service), secrets: undefined }));
+  return all.some(({ image, build }) => image ?? build) ? [rest, all] : data;
 }
 
 /** In DER, a private key or a PKCS #12 store begins with its version, and a certificate or a public key with a sequence. */

@@ -12,9 +12,19 @@ const HIDDEN = ['/tmp', '/run'];
 
 /** The checkout of git in which Assay runs, or else the working folder. */
 export function projectFolder(): string {
-  for (let folder = process.cwd(); folder !== dirname(folder); folder = dirname(folder))
+  return checkoutAround(process.cwd()) ?? process.cwd();
+}
+
+/** The innermost checkout of git that has this folder. */
+export function checkoutAround(inner: string): string | undefined {
+  for (let folder = inner; folder !== dirname(folder); folder = dirname(folder))
     if (existsSync(join(folder, '.git'))) return folder;
-  return process.cwd();
+  return undefined;
+}
+
+/** The path as if the project were the root, so that the names above the project say nothing about its files. */
+export function pathFromProject(path: string, project: string): string {
+  return folderContains(project, path) ? join('/', path.slice(project.length)) : path;
 }
 
 export function folderContains(folder: string, path: string): boolean {

@@ -4,7 +4,7 @@ import type { OptionsSchema } from '../../core/contracts/options.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { mapSettings, secretsIn } from '../../core/secrets/find-secrets.js';
+import { secretsIn } from '../../core/secrets/plain-data.js';
 import { withReferences, withSecrets } from '../../core/secrets/references.js';
 import { hasAddedBin } from './bin-option.js';
 
@@ -73,17 +73,17 @@ export function optionsAtDefault({ shape }: OptionsSchema, given: Given, parsed:
  */
 export function asCommandLineOptions({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
   return mapValues(given, (value, name) => {
-    if (typeof value === 'number') return isDuration(shape[name]) ? `${value}ms` : value;
-    if (secretsIn({ [name]: value }).length === 0 || !takesText(shape[name])) return value;
-    return mapSettings(value, (inner, text) => withReferences(inner, text, process.env), name);
+    if (typeof value === 'number' && isDuration(shape[name])) return `${value}ms`;
+    const written = typeof value === 'number' ? String(value) : value;
+    const isSecret = secretsIn({ [name]: written }).length > 0 && takesAnyValue(shape[name]);
+    return isSecret ? withReferences(name, written, process.env) : value;
   });
 }
 
-/** One of a few choices, a duration or a number is no secret, whatever the option's name. */
-function takesText(field: z.ZodType | undefined): boolean {
+/** One of a few choices or a duration is no secret, whatever the option's name. */
+function takesAnyValue(field: z.ZodType | undefined): boolean {
   if (field === undefined) return true;
-  const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
-  return !isDuration(field) && json.enum === undefined && json.type !== 'number' && json.type !== 'integer';
+  return !isDuration(field) && z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' }).enum === undefined;
 }
 
 /** Adds `ms` to plain numbers if the option's name ends in that unit. */

@@ -15,13 +15,13 @@ import type { RunContext } from '../context/run-context.js';
 import { awaitedFunctions, awaitsFunctions } from '../plan/code-locations.js';
 import { omissionsOf } from '../plan/omissions.js';
 import { plannedKinds, upgradesOf } from '../plan/plan-run.js';
-import { rememberSecretsOf } from '../record/secrets.js';
+import { rememberSecretsOf } from '../record/given-secrets.js';
 import { recordingTcpWaits } from './tcp-waits.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
 export async function startCluster(run: RunContext): Promise<Cluster> {
   const { backend, system, systemOptions, options, traits, workload } = run.plan;
-  rememberSecretsOf(system, systemOptions);
+  rememberSecretsOf(system, systemOptions, nodeIdsOfRun(options));
   if (!traits.virtualTime) run.livenessLog.measure();
   run.progress.enter('starting');
   run.environment.onUse?.('starts');

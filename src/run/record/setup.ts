@@ -32,7 +32,7 @@ export function configurationOf({ system, systemOptions, options }: RunPlan): No
     const sanitizers = image ? [] : sanitizersIn(resolve(programOf(system, systemOptions).file));
     return {
       // Another checkout of the same project has the same command line.
-      commandLine: hideSecretsIn(words).map((word) => word.replaceAll(`${process.cwd()}/`, './')),
+      commandLine: hideSecretsIn(words, 'given').map((word) => word.replaceAll(`${process.cwd()}/`, './')),
       hash: hashOfSettings(system, systemOptions).slice(0, 16),
       ...(sanitizers.length > 0 && { sanitizers }),
     };

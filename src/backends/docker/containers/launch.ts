@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { secretsIn } from '../../../core/secrets/find-secrets.js';
 import { rememberSecrets } from '../../../core/secrets/hide-secrets.js';
+import { secretsIn } from '../../../core/secrets/plain-data.js';
 import type { EnvVariables, ExecOptions } from '../engine/execution.js';
 import { borrowedProgram, inBorrowedShell, ownDiskCommand, SOURCE_SHELL_FUNCTIONS } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';

@@ -1,6 +1,6 @@
 import { posix, win32 } from 'node:path';
 import type Docker from 'dockerode';
-import { secretsOfSetting } from '../../../core/secrets/find-secrets.js';
+import { secretsIn } from '../../../core/secrets/plain-data.js';
 import { isInFolder } from '../../start-and-volumes/volume-owners.js';
 
 /** A Node command, and the machine on which it was issued. */
@@ -66,7 +66,7 @@ export function toContainerInvocation(invocation: HostCommand): ContainerInvocat
   const inside = (word: string) => toContainerPath(platform, word);
   const variables = Object.entries(env).filter(
     (pair): pair is [string, string] =>
-      pair[1] !== undefined && (isLinux || PORTABLE.test(pair[0]) || secretsOfSetting(pair[0], pair[1]).length > 0),
+      pair[1] !== undefined && (isLinux || PORTABLE.test(pair[0]) || secretsIn({ [pair[0]]: pair[1] }).length > 0),
   );
   const words = [...args.slice(1), ...variables.filter(([name]) => PORTABLE.test(name)).map(([, value]) => value)];
   const paths = words.flatMap((word) => pathsIn(word, invocation));

@@ -48,7 +48,8 @@ export function readEnvFile(path: string, outer: Variables, isRaw = false): Reco
     const rest = text.slice(at, endOfLine(at));
     if (separator === undefined) {
       const inherited = outer.get(name);
-      if (inherited !== undefined) values.set(name, inherited);
+      if (inherited === undefined) outer.onInherited?.(name, undefined);
+      else values.set(name, inherited);
     } else if (isRaw) {
       values.set(name, rest);
     } else if (/^["']/.test(rest)) {

@@ -16,6 +16,8 @@ export interface ComposeSettings {
   command(service: string): readonly string[];
   /** A variable of `environment` or `env_file`. */
   variable(service: string, name: string): string;
+  /** Those of these variables that have a value. Compose passes on a variable without `=` only if it is set. */
+  variables(service: string, names: readonly string[]): Record<string, string>;
   /** The text of a config or a secret, by its path in the container. */
   file(service: string, path: string): string;
   healthCheck(service: string): readonly string[];
@@ -61,6 +63,10 @@ export function readCompose(
     image: (service) => required(service, 'the image', containers.get(service)?.image),
     command: (service) => required(service, 'the command', containers.get(service)?.command),
     variable: (service, name) => required(service, `the variable ${name}`, containers.get(service)?.env[name]),
+    variables(service, names) {
+      const env = required(service, 'the variables', containers.get(service)?.env);
+      return Object.fromEntries(Object.entries(env).filter(([name]) => names.includes(name)));
+    },
     file: (service, path) => required(service, `the file ${path}`, containers.get(service)?.files[path]?.text),
     healthCheck: (service) => required(service, 'the health check', containers.get(service)?.healthCheck),
     postStart: (service) => required(service, '`post_start`', startOf(project.services.get(service) ?? {}).postStart),

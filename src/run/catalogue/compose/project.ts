@@ -42,7 +42,12 @@ export interface Project {
   };
   /** By service: required files of `env_file` that do not exist. */
   readonly missingFiles: ReadonlyMap<string, readonly string[]>;
+  /** By service. */
+  readonly absentVariables: ReadonlyMap<string, AbsentVariables>;
 }
+
+/** The variables that parts of a service would inherit, if they had a value. */
+type AbsentVariables = Readonly<Record<'variables' | 'image' | 'postStart', string[]>>;
 
 /** A config or a secret. It has neither field if it is stored externally. */
 type Text = { readonly file?: string | undefined; readonly content?: string | undefined } | null;
@@ -147,6 +152,7 @@ class Reader {
   readonly networks = new Map<string, string>();
   readonly ignored = new Set<string>();
   readonly missingFiles = new Map<string, string[]>();
+  readonly absentVariables = new Map<string, AbsentVariables>();
 
   /** @param name the project's name, unless the files or `COMPOSE_PROJECT_NAME` give one */
   constructor(public name: string) {}
@@ -198,29 +204,38 @@ class Reader {
   ): Service {
     const missing = files.filter(({ path, required }) => required && !isFile(path)).map(({ path }) => path);
     if (missing.length > 0) this.missingFiles.set(name, missing);
+    const absent: AbsentVariables = { variables: [], image: [], postStart: [] };
+    this.absentVariables.set(name, absent);
+    const inherit = (part: keyof AbsentVariables, key: string, value: string | undefined): void => {
+      variables.onInherited?.(key, value);
+      if (value === undefined) absent[part].push(key);
+    };
     let ofFiles: Record<string, string> = {};
     for (const { path, format } of files.filter((file) => isFile(file.path))) {
       const known = {
         ...variables,
         get: (key: string) => variables.get(key) ?? service.environment?.[key] ?? ofFiles[key],
+        onInherited: (key: string, value: string | undefined) => inherit('variables', key, value),
       };
       ofFiles = { ...ofFiles, ...readEnvFile(path, known, format === 'raw') };
     }
     for (const [key, value] of Object.entries(ofFiles)) variables.onFilled?.(`${key}=${value}`);
-    const filled = (values: Record<string, string | null> = {}) =>
+    const filled = (part: keyof AbsentVariables, values: Record<string, string | null> = {}) =>
       Object.fromEntries(
         Object.entries(values).flatMap(([key, given]) => {
           const value = given ?? variables.get(key);
-          if (given === null) variables.onInherited?.(key, value);
+          if (given === null) inherit(part, key, value);
           return value === undefined ? [] : [[key, value]];
         }),
       );
     const { build, environment, post_start } = service;
     return {
       ...service,
-      environment: filled({ ...ofFiles, ...environment }),
-      ...(post_start && { post_start: post_start.map((each) => ({ ...each, environment: filled(each.environment) })) }),
-      ...(build && { build: { context: folder, ...build, args: filled(build.args) } }),
+      environment: filled('variables', { ...ofFiles, ...environment }),
+      ...(post_start && {
+        post_start: post_start.map((each) => ({ ...each, environment: filled('postStart', each.environment) })),
+      }),
+      ...(build && { build: { context: folder, ...build, args: filled('image', build.args) } }),
     };
   }
 }

@@ -50,6 +50,8 @@ function stampOf({ project, members, companions }: ComposeSetup): string {
   const paths = [...project.files, ...mounted.flatMap(({ path }) => path ?? [])];
   return JSON.stringify([
     paths.map((path) => statSync(path, { throwIfNoEntry: false })?.ctimeMs),
-    [...project.variables.ofShell, ...project.variables.unset].map((name) => process.env[name]),
+    [...project.variables.ofShell, ...project.variables.unset, ...project.variables.absent].map(
+      (name) => process.env[name],
+    ),
   ]);
 }

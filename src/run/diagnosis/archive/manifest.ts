@@ -10,6 +10,9 @@ export const FORMAT_VERSION = 1;
 /** No archive unpacks to more. */
 export const ARCHIVE_LIMITS = { bytes: 2 ** 32, entries: 500_000, bytesOfManifest: 2 ** 26 } as const;
 
+/** The `kind` of a file that was left out although it does not look like a secret. */
+export const UNTRACKED = 'not tracked by git';
+
 const leftOutSchema = z.object({
   /** They are also among `unread`. A file is not needed if it was copied to the nodes' disks, and no program opened it. */
   files: z.array(z.object({ part: z.string(), path: z.string(), kind: z.string(), isNeeded: z.boolean() })),
@@ -17,7 +20,7 @@ const leftOutSchema = z.object({
   variables: z.array(z.string()),
 });
 
-/** The secrets that an archive lacks. */
+/** What an archive lacks, because it may be secret. */
 export type LeftOut = z.infer<typeof leftOutSchema>;
 
 const manifestSchema = z.object({

@@ -18,7 +18,7 @@ import { workingSupervisor } from '../../../guests/linux/supervisor.js';
 import { RunFolder } from '../../../results/store/results.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { bytesOfArchive } from './archive-bytes.js';
-import { ARCHIVE_LIMITS, damagedArchiveError, type Manifest, showSize } from './manifest.js';
+import { ARCHIVE_LIMITS, damagedArchiveError, type Manifest, showSize, UNTRACKED } from './manifest.js';
 import { type SuppliedFiles, suppliedFiles } from './supplied.js';
 
 export interface OpenedArchive {
@@ -77,14 +77,17 @@ export async function openArchive(
   process.env[OPENED_ARCHIVE_VARIABLE] = folder;
   hostAccess.opened = { archive: realpathSync(file), archiveDigest: digest };
   process.chdir(localPathOf(workingFolder));
-  const secretNames = new Set(manifest.leftOut?.files.map(({ part, path }) => part + path));
+  const leftOut = new Map(manifest.leftOut?.files.map(({ part, path, kind }) => [part + path, kind]));
   // A program would read zeros from a file that the archive lacks, and be blamed for what follows.
   const requireContent = (root: string, path: string, isOnDisk: boolean): void => {
     const name = (root ? root + path : localPathOf(path)).slice(folder.length + 1);
-    const isSecret = secretNames.has(name);
-    if (!Object.hasOwn(manifest.unread, name) || supplied.has(name) || (isOnDisk && !isSecret)) return;
-    const [why, wayOut] = isSecret
-      ? ['it looks like a secret', 'Put it into a folder, and pass --secrets FOLDER.']
+    const kind = leftOut.get(name);
+    if (!Object.hasOwn(manifest.unread, name) || supplied.has(name) || (isOnDisk && !kind)) return;
+    const [why, wayOut] = kind
+      ? [
+          kind === UNTRACKED ? 'git did not track it' : 'it looks like a secret',
+          'Put it into a folder, and pass --secrets FOLDER.',
+        ]
       : ['the packed run did not open it', 'Run this command in the original project, not on the archive.'];
     throw new AssayError('unsupported', `a program has opened ${path}, which the archive lacks because ${why}`, wayOut);
   };

@@ -10,21 +10,18 @@ import type { RunOptions, RunRecord } from '../../../results/store/run-record.js
 import { type Catalogue, type PluginFiles, pluginFilesOf, traitsOf } from '../../catalogue/catalogue.js';
 import { systemArguments } from '../../record/replay-command.js';
 import { isArchive } from './is-archive.js';
-import type { LeftOut } from './manifest.js';
+import type { Named, Omissions } from './left-out.js';
 import type { PackedFile } from './write-archive.js';
 
 const OPTION = '--pack';
 
-export interface PackResult {
+export interface PackResult extends Omissions {
   /** The run that was played for the archive. */
   readonly record: RunRecord;
   readonly project: string;
   readonly files: readonly PackedFile[];
   /** The names of the variables of its images whose values it has. */
   readonly variables: readonly string[];
-  readonly leftOut: LeftOut;
-  /** Those of the wanted `secrets` that name none. */
-  readonly unmatched: readonly string[];
 }
 
 interface Packing {
@@ -32,11 +29,10 @@ interface Packing {
   readonly signal: AbortSignal;
   /** Where to cut the run off. */
   readonly repeats?: RunRecord['cutOff'];
-  /** The files, and the variables of images, to pack although they look like secrets. */
-  readonly secrets?: readonly string[] | undefined;
+  readonly named: Named;
 }
 
-export interface PackingRequest extends Pick<Packing, 'repeats' | 'secrets'> {
+export interface PackingRequest extends Pick<Packing, 'repeats' | 'named'> {
   readonly options: RunOptions;
   readonly plugins: PluginFiles;
   readonly scratch: string;
@@ -71,16 +67,16 @@ export function requirePackable(options: RunOptions, file: string, catalogue: Ca
 }
 
 /**
- * Plays a simulated run once, and writes it into an archive with all that it has used except secrets, whatever its verdict. Creates the
- * file's folder, and replaces an older archive. A failure leaves the file as it was.
+ * Plays a simulated run once, and writes it into an archive with the files that it has used and that may be passed on,
+ * whatever its verdict. Creates the file's folder, and replaces an older archive. A failure leaves the file as it was.
  *
- * @example await packRun(await readScheduleFile('schedule.json'), 'out/bug.tar.gz', { catalogue, signal });
+ * @example await packRun(await readScheduleFile('schedule.json'), 'out/bug.tar.gz', { catalogue, signal, named });
  * @throws AssayError as {@link requirePackable} and `executeRun` do; `bad-argument` if the file cannot be written
  */
 export async function packRun(
   options: RunOptions,
   file: string,
-  { catalogue, signal, repeats, secrets }: Packing,
+  { catalogue, signal, repeats, named }: Packing,
 ): Promise<PackResult> {
   requirePackable(options, file, catalogue);
   const plugins = pluginFilesOf(options, catalogue);
@@ -88,7 +84,7 @@ export async function packRun(
   const folder = dirname(resolve(file));
   explainWriteErrors(OPTION, file, () => makeFolder(folder));
   const scratch = explainWriteErrors(OPTION, file, () => mkdtempSync(join(folder, `.${basename(file)}-`)));
-  const order: PackingRequest = { options, repeats, secrets, plugins, scratch, draft: join(scratch, 'draft') };
+  const order: PackingRequest = { options, repeats, named, plugins, scratch, draft: join(scratch, 'draft') };
   const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData: order });
   try {
     const [reply] = (await once(worker, 'message', { signal })) as [PackingReply];

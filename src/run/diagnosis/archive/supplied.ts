@@ -1,4 +1,4 @@
-// Finds the secrets that an archive lacks on the machine that opens it.
+// Finds what was left out of an archive on the machine that opens it.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
@@ -43,11 +43,9 @@ export function suppliedFiles(archive: string, { leftOut, project }: Manifest, f
   ];
   throw new AssayError(
     'bad-argument',
-    [
-      `the run needs secrets that were left out of ${archive}:`,
-      ...missing,
-      ...unset.map((name) => `the variable ${name}`),
-    ].join('\n  '),
+    [`the run needs what was left out of ${archive}:`, ...missing, ...unset.map((name) => `the variable ${name}`)].join(
+      '\n  ',
+    ),
     waysOut.join(' '),
   );
 }

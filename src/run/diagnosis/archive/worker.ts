@@ -14,14 +14,14 @@ import { executeRun } from '../../execution/execute-run.js';
 import { assayBuild } from '../../record/assay-build.js';
 import { FileTree } from './file-tree.js';
 import { watchReads } from './harness-reads.js';
-import { leaveSecretsOut } from './left-out.js';
+import { leaveOut } from './left-out.js';
 import { FORMAT_VERSION } from './manifest.js';
 import type { PackingReply, PackingRequest, PackResult } from './pack.js';
 import { UsedFiles } from './used-files.js';
 import { writeArchive } from './write-archive.js';
 
 async function playAndPack(request: PackingRequest): Promise<PackResult> {
-  const { options, repeats, plugins, scratch, draft, secrets = [] } = request;
+  const { options, repeats, plugins, scratch, draft, named } = request;
   // First, so that the files which this reads are not packed.
   const assay = assayBuild().version;
   const project = projectFolder();
@@ -38,7 +38,8 @@ async function playAndPack(request: PackingRequest): Promise<PackResult> {
     onProgress: () => {},
   });
   const { trees, ...collected } = used.collect();
-  const { answers, leftOut, unmatched } = leaveSecretsOut({ trees, ...collected, options: record.options }, secrets);
+  const { answers, ...omissions } = leaveOut({ project, trees, ...collected, options: record.options }, named);
+  const { leftOut } = omissions;
   const run = new FileTree(store.open(record.id).path);
   for (const name of [
     RUN_RECORD_FILE,
@@ -61,7 +62,7 @@ async function playAndPack(request: PackingRequest): Promise<PackResult> {
   });
   const variables = new Set(Object.values(answers).flatMap((answer) => Object.keys(Object(answer).env ?? {})));
   for (const name of leftOut.variables) variables.delete(name);
-  return { record, project, files, variables: [...variables], leftOut, unmatched };
+  return { record, project, files, variables: [...variables], ...omissions };
 }
 
 const reply: PackingReply = await playAndPack(workerData).catch((error: unknown) => {

@@ -24,7 +24,7 @@ import { ClientProgram } from '../../load/client-program/client-program.js';
 import { type ClientFailure, describeFailure, FAILURE_ADVICE } from '../../load/client-program/failures.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../../plan/defaults.js';
 import { planRun, type RunPlan, reportsLeader, workloadsFor } from '../../plan/plan-run.js';
-import { rememberSecretsOf } from '../../record/secrets.js';
+import { rememberSecretsOf } from '../../record/given-secrets.js';
 import type { ReplayEnding } from '../debug/debug-tool.js';
 import { tryCommands } from './command-steps.js';
 import { tryDigests } from './digest-step.js';

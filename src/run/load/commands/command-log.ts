@@ -1,4 +1,4 @@
-import { hideSecrets } from '../../../core/secrets/hide-secrets.js';
+import { LogHider } from '../../../core/secrets/hide-secrets.js';
 import { LineWriter, type RunFolder } from '../../../results/store/results.js';
 
 const FILE = 'commands.log';
@@ -7,6 +7,7 @@ const MOST_CHARACTERS = 32 * 2 ** 20;
 /** The output of all test commands, in the run's folder. */
 export class CommandLog {
   private writer: LineWriter | undefined;
+  private readonly hider = new LogHider();
   private characters = 0;
   private isClosed = false;
 
@@ -21,7 +22,7 @@ export class CommandLog {
     const isFull = this.characters > MOST_CHARACTERS;
     try {
       this.writer ??= new LineWriter(this.folder.file(FILE), 'buffered');
-      this.writer.write(isFull ? 'The rest is left out: this file has reached its size limit.' : hideSecrets(line));
+      this.writer.write(isFull ? 'The rest is left out: this file has reached its size limit.' : this.hider.hide(line));
       if (!isFull) return;
     } catch (error) {
       this.onError(error);

@@ -2,22 +2,25 @@
 
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
 import { logLineTemplate } from '../../../../src/core/history/signs.js';
-import {
-  hideSecrets,
-  hideSecretsIn,
-  hideSecretsInLines,
-  rememberSecrets,
-} from '../../../../src/core/secrets/hide-secrets.js';
+import { hideSecrets, hideSecretsIn, LogHider, rememberSecrets } from '../../../../src/core/secrets/hide-secrets.js';
+import { secretsIn } from '../../../../src/core/secrets/plain-data.js';
 import { withoutSecrets, withReferences, withSecrets } from '../../../../src/core/secrets/references.js';
-import { secretKindOf } from '../../../../src/core/secrets/secret-files.js';
+import { secretKindOf, secretsOfFile } from '../../../../src/core/secrets/secret-files.js';
 import { isSecretByRules, isSecretSetting } from '../../../../src/core/secrets/settings.js';
+import { asCommandLineOptions, parseOptions } from '../../../../src/run/catalogue/parse-options.js';
 
 const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const PEM = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
 const PUBLIC_PEM = String(publicKey.export({ type: 'spki', format: 'pem' }));
 const RANDOM = 'q8Zr4mT1x9Lw2Kd7Vb3n';
+
+function hiddenLog(lines: readonly string[]): string[] {
+  const hider = new LogHider();
+  return lines.map((line) => hider.hide(line));
+}
 
 describe('a setting', () => {
   it.each([
@@ -26,7 +29,7 @@ describe('a setting', () => {
     ...['OPENSEARCH_INITIAL_ADMIN_PASSWORD', 'privkey', 'NODE_PRIV_KEY', 'psk', 'MNEMONIC'],
     ...['DB_PASSWORD_ADMIN', 'SECRET_N1', 'INITIAL_ROOT_TOKEN'],
   ])('named %s is a secret', (name) => {
-    expect(isSecretSetting(name, 'madeup')).toBe(true);
+    expect(isSecretSetting(name, 'madeup', 'output')).toBe(true);
   });
 
   it.each([
@@ -49,21 +52,21 @@ describe('a setting', () => {
     ['SECRET_TTL', '100000ms'],
     ['--auth-token', 'jwt,ttl=5m'],
   ])('%s=%s is none', (name, value) => {
-    expect(isSecretSetting(name, value)).toBe(false);
+    expect(isSecretSetting(name, value, 'output')).toBe(false);
   });
 
   it('with a vague name is a secret if its value looks random', () => {
     for (const name of ['STRIPE_KEY', 'VAULT_SECRET_ID', '--cluster-key', 'clusterKey', 'cluster_key'])
-      expect(isSecretSetting(name, RANDOM), name).toBe(true);
-    expect(isSecretSetting('APP_KEY', `base64:${RANDOM}`)).toBe(true);
+      expect(isSecretSetting(name, RANDOM, 'output'), name).toBe(true);
+    expect(isSecretSetting('APP_KEY', `base64:${RANDOM}`, 'output')).toBe(true);
   });
 
   it('that says last whose password it is may begin with a digit', () => {
-    expect(isSecretSetting('DB_PASSWORD_ADMIN', '4-made-up')).toBe(true);
+    expect(isSecretSetting('DB_PASSWORD_ADMIN', '4-made-up', 'output')).toBe(true);
   });
 
   it('is a secret although its value begins like the name of a method', () => {
-    expect(isSecretSetting('JWT_SECRET', 'jwt-made-up')).toBe(true);
+    expect(isSecretSetting('JWT_SECRET', 'jwt-made-up', 'output')).toBe(true);
   });
 
   it('that a rule takes for a secret passes the quick look at its name', () => {
@@ -73,9 +76,9 @@ describe('a setting', () => {
     const spellings = [literals, literals.replace(/\(\w+\)\?|\w\?/g, ''), literals.replace(/[()?]/g, '')];
     const words = [...new Set(spellings.join().match(/[a-z]{2,}/g))];
     const pairs = words.flatMap((one) => words.flatMap((other) => [one + other, `${one}_${other}`.toUpperCase()]));
-    const secrets = [...words, ...pairs].filter((name) => isSecretByRules(name, RANDOM));
+    const secrets = [...words, ...pairs].filter((name) => isSecretByRules(name, RANDOM, 'given'));
     expect(secrets).toEqual(expect.arrayContaining(['passwd', 'privatekey', 'ERLANG_COOKIE', 'SECRET_ID']));
-    expect(secrets.filter((name) => !isSecretSetting(name, RANDOM))).toEqual([]);
+    expect(secrets.filter((name) => !isSecretSetting(name, RANDOM, 'given'))).toEqual([]);
   });
 });
 
@@ -106,6 +109,22 @@ describe('a text', () => {
     'Server { DigestLoginModule required user_admin="%"; };',
     'sasl.jaas.config=PlainLoginModule required \\\n  user_admin="%" \\\n  serviceName="kafka";',
     'POST https://hooks.slack.com/services/%',
+    'users = [ {user: app, password: %} ]',
+    'dsn app:%@tcp(db:3306)/app',
+    'to app:%@db:5432/app',
+    'amqp://app:%@mq/',
+    'nats://%@n1:4222',
+    'jdbc:oracle:thin:app/%@db:1521:x',
+    'Driver=x;UID=app;PWD=%;Db=y',
+    "CREATE USER app IDENTIFIED BY '%'",
+    "ALTER ROLE app WITH LOGIN PASSWORD '%'",
+    'mysql -u root -p% -e status',
+    'redis-cli -h n1 -a % ping',
+    'sentinel auth-pass main %',
+    'CONFIG SET requirepass %',
+    '{"passwords":["%"],"port":"8080"}',
+    'Config{Passwords:[%] Port:8080}',
+    'credentials:\n  n1:\n    - %\nport: 8080',
   ])('loses the secret in %s', (form) => {
     expect(hideSecrets(form.replace('%', 'made-up-1'))).toBe(form.replace('%', '***'));
   });
@@ -125,6 +144,12 @@ describe('a text', () => {
     'id --user app >/dev/null',
     '<name>db.password</name><value></value>',
     'expected "-----BEGIN PRIVATE KEY-----"',
+    '[myid:1] - INFO [NIOServerCxn.Factory:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@192] - Accepted',
+    '07c37d 10.0.0.1:6379@16379 myself,master',
+    'pulled redis:7-alpine@sha256:1234abcd',
+    'GET http://n1:2379/v3/by/user@host',
+    'keys: [k1, k2] tokens=[17, 18] secrets: [db_password]',
+    'auth:\n  mechanism: SCRAM-SHA-256\n  listen: 0.0.0.0:8080',
   ])('stays as it is: %s', (text) => {
     expect(hideSecrets(text)).toBe(text);
   });
@@ -147,20 +172,152 @@ describe('a text', () => {
   });
 
   it('loses a key that spans lines of a log, and keeps its lines', () => {
-    const lines = hideSecretsInLines(['before', ...PEM.trim().split('\n'), 'after']);
+    const lines = hiddenLog(['before', ...PEM.trim().split('\n'), 'after']);
     expect(lines.filter((line) => !line.startsWith('-----'))).toEqual(['before', '***', '***', '***', 'after']);
   });
 
+  it('loses a block of configuration that spans lines of a log', () => {
+    const log = (secret: string) => [
+      ...['auth:', '  passwords:', `  - ${secret}`, '  port: 1', 'secret: |', `  ${secret}`, `  ${secret}`],
+      ...['"api_keys": [', `  "${secret}"`, ']', '- name: DB_PASSWORD', `  value: "${secret}"`, 'ready'],
+    ];
+    expect(hiddenLog(log('two x8Lw2Kd7Vb3m'))).toEqual(log('***'));
+  });
+
+  it('loses a remembered secret that is encoded, or one of a list', () => {
+    rememberSecrets(['made up/7', 'firstKey77x,second-key-8']);
+    expect(hideSecrets(`made%20up%2F7 ${btoa('made up/7')} second-key-8`)).toBe('*** *** ***');
+  });
+
+  it('loses the start of a remembered secret where a quotation is cut off', () => {
+    rememberSecrets(['cut-made-up-9']);
+    expect(hideSecrets('logs “got cut-made…”, then cuts…')).toBe('logs “got ***…”, then cuts…');
+  });
+
   it('loses a secret behind a long run of what only begins like one', () => {
-    for (const unit of ['token', 'key=', 'pass="', '://a:', '--key ', ' ', 'eyJ-', 'user ', 'name '])
+    for (const unit of [
+      'token',
+      'key=',
+      'pass="',
+      '://a:',
+      '--key ',
+      ' ',
+      'eyJ-',
+      'user ',
+      'name ',
+      'a:',
+      'mysql -a ',
+      'secret:\n',
+    ])
       expect(hideSecrets(`auth ${unit.repeat(20_000)}\npassword=made-up-6`)).toMatch(/\npassword=\*{3}$/);
   });
 });
 
 it('a command line loses the word after the flag of a secret', () => {
-  expect(hideSecretsIn(['db', '--password', 'two words', '--ask-password', '--id', '1'])).toEqual([
+  expect(hideSecretsIn(['db', '--password', 'two words', '--ask-password', '--id', '1'], 'given')).toEqual([
     ...['db', '--password', '***', '--ask-password', '--id', '1'],
   ]);
+});
+
+describe('an option', () => {
+  it.each([
+    ...['$Made9up', '${X}', '/made/up', 'made.key', '<made>', '12', 'xxx', '!!!', 'two words'].map((value) => [
+      'password',
+      value,
+    ]),
+    ...['apiKeys', 'clusterKey', 'joinToken', 'tokens', 'pwd', 'bindPw', 'cookie'].map((name) => [name, 'madeup']),
+    ['token', '123456'],
+    ['key', 'x8Lw2Kd7Vb'],
+    ['passwordOfN1', 'made-up-1'],
+  ])('%s=%s is a secret', (name, value) => {
+    expect(withReferences(name, value, {})).toMatch(/^secret\(\w+\)$/);
+  });
+
+  it.each([
+    'etcd --key-file /tls/a.key --peer-key-file b.pem --auth-token simple --auth-token-ttl 300 --bcrypt-cost 10',
+    'etcd --initial-cluster-token etcd-1 --initial-cluster n1=http://n1:2380,n2=http://n2:2380 --client-cert-auth true',
+    'etcd --auth-token jwt,pub-key=/a.pub,priv-key=/a.key,sign-method=RS256 --peer-auto-tls=true',
+    'java -Dzookeeper.ssl.keyStore.location=/a.jks -Dzookeeper.authProvider.1=org.apache.SASLAuthenticationProvider',
+    'java -Dzookeeper.ssl.keyStore.type=PKCS12 -Dquorum.auth.enableSasl=true -Dzookeeper.digest.enabled=false',
+    'nats-server --tlskey /certs/server-key.pem --routes nats://n1:6222,nats://n2:6222 --user app --creds ./a.creds',
+    'redis-server --tls-key-file redis.key --notify-keyspace-events KEA --tracking-table-max-keys 1000000 --tls-auth-clients no',
+    'bench --keys 5 --keys 100000 --key k1 --hot-key k1 --key-prefix run-1 --num-tokens 4096 --tls-key /tls/n1',
+    'mariadbd --key-buffer-size=16M --default-authentication-plugin=mysql_native_password --user 999:999 -port=1',
+  ])('stays as it is in %s', (command) => {
+    expect(secretsIn(command.split(' '))).toEqual([]);
+  });
+
+  it.each([
+    [['db', '--password=made up']],
+    [['db', '--api-keys', 'other', 'made up']],
+    [['env', 'CLUSTER_KEY=made up', 'db']],
+    [['etcdctl', '--user', 'root:made-up-1']],
+    [['mysqladmin', '-u', 'root', '-pmadeup']],
+    [['redis-cli', '-h', 'n1', '-a', 'madeup']],
+    [['redis-server', '--user', 'app', 'on', '>madeup', '~*']],
+    [['sh', '-c', 'db --cluster-key madeup']],
+    [{ CONFIG: '{"auth":{"tokens":["madeup"]}}' }],
+    [{ user: 'root:made-up-1' }],
+    [{ auth: { passwords: { n1: ['madeup'] } } }],
+  ])('is found among the words or fields of %j', (data) => {
+    expect(JSON.stringify(hideSecretsIn(data, 'given'))).not.toContain('made');
+  });
+
+  it('that takes a number is a secret too, and is a number again when it is read', () => {
+    onTestFinished(() => void delete process.env.ASSAY_SECRET_PASSCODE);
+    const schema = z.object({ passcode: z.int(), keys: z.int() });
+    const stored = asCommandLineOptions(schema, { passcode: 4711, keys: 5000 });
+    expect(stored).toEqual({ passcode: 'secret(ASSAY_SECRET_PASSCODE)', keys: 5000 });
+    expect(parseOptions('db', schema, stored)).toEqual({ passcode: 4711, keys: 5000 });
+  });
+});
+
+describe('configuration', () => {
+  it.each([
+    ['a.yaml', 'auth:\n  passwords:\n    - %\n  port: 8080'],
+    ['a.yaml', 'tokens: { n1: { deep: [%] } }'],
+    ['a.yaml', 'base: &word %\npassword: *word'],
+    ['a.yaml', 'port: 8080\n---\nsecret: >\n  first\n  %'],
+    ['a.yaml', 'env:\n  - value: "%"\n    name: DB_PASSWORD'],
+    ['a.yaml', 'kind: Secret\nstringData:\n  db: %'],
+    ['a.yaml', 'command: [db, --cluster-key, %]'],
+    ['compose.yaml', 'services: { db: { image: i, environment: [DB_PASSWORD=%] } }'],
+    ['mongod.conf', 'security:\n  credentials:\n    n1: %'],
+    ['a.json', '{ // who may join\n "apiKeys": [{ "n1": "%" },], "port": 8080 }'],
+    ['a.toml', 'port = 8080\n[secrets.n1]\nfirst = """\n%"""'],
+    ['a.ini', '[passwords]\nalice = %\n[server]\nport = 8080'],
+    ['a.properties', 'db.password = \\\n  %'],
+    ['a.properties', 'db.password %'],
+    ['a.xml', '<c><passwords><item><![CDATA[%]]></item></passwords><port>8080</port></c>'],
+    ['a.xml', '<c><property><value>%</value><name>db.password</name></property></c>'],
+    ['a.xml', '<c><add value="%" key="Password"/></c>'],
+    ['a.yaml', 'password: ${DB_PASSWORD:-%}'],
+    ['secrets.yaml', 'db: %'],
+    ['.env', 'PORT=8080\nexport DB_PASSWORD=%'],
+  ])('in %s has a secret in %j', (name, form) => {
+    const text = form.replace('%', 'some plain words');
+    expect(secretsOfFile(`/${name}`, text)).toContainEqual(expect.stringContaining('some plain words'));
+    expect(secretsOfFile(`/${name}`, text).join()).not.toContain('8080');
+    expect(secretKindOf(`/${name}`, [text])).toBeDefined();
+  });
+
+  it('may have a secret as a key', () => {
+    expect(secretsOfFile('/a.json', `{"tokens": {"${RANDOM}": "admin"}}`)).toContain(RANDOM);
+  });
+
+  it.each([
+    [
+      'compose.yaml',
+      'services: { db: { image: i, secrets: [db_password] } }\nsecrets: { db_password: { file: ./pw } }',
+    ],
+    ['a.yaml', 'password: ${DB_PASSWORD}\nkeys: [k1, k2]\nauth: { mode: mutual-tls, listen: "0.0.0.0:80" }'],
+    ['a.yaml', 'client-transport-security:\n  key-file: /tls/n1.key\n  client-cert-auth: true\nauth-token: simple'],
+    ['a.yaml', 'key: &self [*self]'],
+    ['package.json', '{"dependencies": {"js-tokens": "^4.0.0", "jsonwebtoken": "^9.0.2"}}'],
+    ['zoo.cfg', 'server.1=n1:2888:3888;2181\nssl.keyStore.location=/a.jks\nquorum.auth.enableSasl=true'],
+  ])('in %s has none in %j', (name, text) => {
+    expect(secretsOfFile(`/${name}`, text)).toEqual([]);
+  });
 });
 
 describe('a reference', () => {

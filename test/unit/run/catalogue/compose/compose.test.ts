@@ -513,6 +513,21 @@ secrets: { seal: { environment: SEAL } }`,
     });
   });
 
+  it('reads a variable that had no value when it was written each time that it is loaded', async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const db = { build: { args: ['OF_BUILD'] }, environment: ['SYNC_MODE', 'NEVER_SET', 'A=1'], env_file: 'db.env' };
+    const folder = folderWith({ 'c.yml': JSON.stringify({ services: { db } }), 'db.env': 'OF_FILE' });
+    const { source, ofShell } = newAdapter('mine', { compose: 'c.yml' }, folder);
+    expect(ofShell).toEqual(expect.arrayContaining(['SYNC_MODE', 'OF_FILE', 'OF_BUILD']));
+    mkdirSync(join(folder, 'systems'));
+    writeFileSync(join(folder, 'systems/mine.ts'), source);
+    vi.stubEnv('SYNC_MODE', 'always').stubEnv('OF_FILE', 'x').stubEnv('OF_BUILD', 'y');
+    const { image } = nodeTraitsOf((await import(join(folder, 'systems/mine.ts'))).default);
+    const { env } = image?.command({ id: 'n1', nodes: ['n1'], options: {} }) ?? {};
+    expect(env).toEqual({ A: '1', SYNC_MODE: 'always', OF_FILE: 'x' });
+    expect(image?.image).toMatchObject({ build: { args: { OF_BUILD: 'y' } } });
+  });
+
   it.each([
     ['.env', 'needs a value for FLAGS and WORD'],
     ['db.env', 'needs the variable OF_FILE of the service db'],

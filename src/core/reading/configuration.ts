@@ -1,0 +1,87 @@
+import type * as Jsonc from 'jsonc-parser';
+import type * as Toml from 'smol-toml';
+import type * as Yaml from 'yaml';
+import { tryOrUndefined } from '../kernel/thrown.js';
+import { loadPackage } from '../modules/load-package.js';
+
+/** The names of files that mostly hold settings. */
+export const CONFIGURATION =
+  /\.(ya?ml|json[c5]?|toml|xml|properties|ini|conf|cfg|cnf|config|hcl|env)$|(^|\/)\.env\b[^/]*$/;
+
+/**
+ * Reads another program's configuration as lists and mappings of strings, as far as it is well-formed. The format
+ * follows from the file's name, or else from its text.
+ *
+ * @returns undefined if the text is no configuration
+ */
+export function parseConfiguration(path: string, content: string): unknown {
+  const text = content.replace(/^(\uFEFF|ï»¿)/, '');
+  const parsed = (parse: (text: string) => unknown): unknown => tryOrUndefined(() => withStrings(parse(text)));
+  if (/\.ya?ml(\.\w+)?$/.test(path)) return parsed(parseYaml) ?? parseLines(text);
+  if (/\.toml(\.\w+)?$/.test(path)) return parsed(parseToml) ?? parseLines(text);
+  if (/\.json[c5]?$/.test(path) || /^\s*(\{|\[\s*[{"])/.test(text)) return parsed(parseJson);
+  if (/^\s*<[?!\w]/.test(text)) return parseXml(text);
+  // Such a name says nothing about the format: `mongod.conf` is YAML, and `influxdb.conf` TOML.
+  const isYaml = /^[\w.-]+:(\s|$)/m.test(text) && !text.startsWith('#!');
+  if (CONFIGURATION.test(path)) return [parseLines(text), isYaml ? parsed(parseYaml) : parsed(parseToml)];
+  return isYaml && !/\.\w+$/.test(path) ? parsed(parseYaml) : undefined;
+}
+
+/** It throws for a value that contains itself, as one of YAML may. */
+function withStrings(data: unknown): unknown {
+  return JSON.parse(JSON.stringify(data, (_, value) => (/^(number|bigint)$/.test(typeof value) ? `${value}` : value)));
+}
+
+function parseYaml(text: string): unknown {
+  const options = { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' } as const;
+  const documents = loadPackage<typeof Yaml>('yaml').parseAllDocuments(text, options);
+  return documents.map((document) => document.toJS());
+}
+
+function parseToml(text: string): unknown {
+  return loadPackage<typeof Toml>('smol-toml').parse(text, { integersAsBigInt: true });
+}
+
+function parseJson(text: string): unknown {
+  return loadPackage<typeof Jsonc>('jsonc-parser').parse(text, [], { allowTrailingComma: true });
+}
+
+/** INI, Java's properties and files of variables. A name may come twice, so each setting is a mapping of its own. */
+function parseLines(text: string): unknown {
+  let section = '';
+  return text
+    .replace(/\\\r?\n[ \t]*/g, '')
+    .split(/\r?\n/)
+    .flatMap((line) => {
+      section = /^\s*\[+([^\]]+)\]/.exec(line)?.[1] ?? section;
+      const [, name, rest = ''] =
+        /^[ \t-]*(?:export )?([\w.-]+)(?:[ \t]*[:=][ \t]*|[ \t]+(?![:=]))([^\s[{].*)/.exec(line) ?? [];
+      const value = /^(["'])(.*)\1/.exec(rest)?.[2] ?? rest.replace(/\s[#;].*/, '').trim();
+      return name === undefined ? [] : [{ [section]: { [name]: value } }];
+    });
+}
+
+const XML_PART = /<!--.*?-->|<!\[CDATA\[(.*?)\]\]>|<(\/?)([\w:.-]+)((?:[^<>"']|"[^"]*"|'[^']*')*)>|<[^<>]*>|([^<]+)/gs;
+
+/** An element becomes its name with a list: its attributes and text as one mapping, and then its children. */
+function parseXml(text: string): unknown {
+  const top: [Record<string, string>, ...unknown[]] = [{}];
+  const open = [top];
+  for (const [, literal, isEnd, tag, attributes = '', plain] of text.matchAll(XML_PART)) {
+    const element = open.at(-1) ?? top;
+    const value = (literal ?? plain)?.trim();
+    if (value) element[0].value = value;
+    if (isEnd) {
+      open.pop();
+      // Hadoop and others write `<name>` and `<value>` as elements.
+      const parent = (open.at(-1) ?? top)[0];
+      if (tag && /^(name|key|value)$/.test(tag) && element[0].value) parent[tag] = element[0].value;
+    } else if (tag) {
+      const pairs = [...attributes.matchAll(/([\w:.-]+)\s*=\s*(["'])(.*?)\2/gs)];
+      const child: typeof top = [Object.fromEntries(pairs.map(([, name, , text]) => [name, text]))];
+      element.push({ [tag]: child });
+      if (!attributes.endsWith('/') && open.length < 100) open.push(child);
+    }
+  }
+  return top;
+}
