@@ -94,8 +94,12 @@ export const BEFORE_BLOCK = new RegExp(`^(?<indent>[ \\t-]{0,80})${NAME}:[ \\t]*
 /** Nested values are looked for this far. */
 const MOST_NESTED = 8000;
 
-/** The secrets in a text. They may overlap. */
-export function findSecrets(text: string, kind: TextKind): Span[] {
+/**
+ * The secrets in a text. They may overlap.
+ *
+ * @param isParsed whether the caller also parses the text, and so knows better what stands below a name
+ */
+export function findSecrets(text: string, kind: TextKind, isParsed = false): Span[] {
   if (!mayNameSecret(text) && !HINT.test(text)) return [];
   const spans: Span[] = [];
   for (const form of FORMS)
@@ -111,7 +115,7 @@ export function findSecrets(text: string, kind: TextKind): Span[] {
       if (span && isSecretSetting(name, value, kind === 'code' ? 'output' : kind)) spans.push(span);
     }
   }
-  return kind === 'code' ? spans : [...spans, ...nestedSecrets(text, kind)];
+  return kind === 'code' || isParsed ? spans : [...spans, ...nestedSecrets(text, kind)];
 }
 
 /** The values in brackets or in a block below a secret's name, in a text that no parser can read, such as a log. */
@@ -119,13 +123,11 @@ function* nestedSecrets(text: string, origin: Origin): Generator<Span> {
   for (const pattern of [BEFORE_BRACKET, BEFORE_BLOCK]) {
     for (const { 0: head, index, groups: { name = '', indent, isText } = {} } of text.matchAll(pattern)) {
       if (!mayNameSecret(name)) continue;
-      // A compose file lists the names of its secrets so.
-      const asIn = name === 'secrets' ? 'output' : origin;
       const from = index + head.length;
       const rest = text.slice(from, from + MOST_NESTED);
       const values = indent === undefined ? valuesInBrackets(rest) : valuesInBlock(rest, indent.length, !!isText);
       for (const [start, end] of values)
-        if (isSecretBelow(name, '', rest.slice(start, end), asIn)) yield [from + start, from + end];
+        if (isSecretBelow(name, '', rest.slice(start, end), origin)) yield [from + start, from + end];
     }
   }
 }

@@ -115,7 +115,7 @@ export function secretsOfFile(path: string, content: string, isAllSecret = false
 /** The parser finds what stands below a secret's key. The text also has comments, and values as they are spelled. */
 function settingsIn(path: string, text: string): string[] {
   const isCode = CODE.test(path);
-  const found = findSecrets(text, isCode ? 'code' : 'file').map((span) => text.slice(...span));
+  const found = findSecrets(text, isCode ? 'code' : 'file', /\.ya?ml$/.test(path)).map((span) => text.slice(...span));
   if (isCode || !mayNameSecret(text)) return found;
   const values = secretsIn(withKnownSections(parseConfiguration(path, text)), 'file');
   // A value may be folded over several lines, which a program prints as they are.

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpec, parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
+import { mayNameSecret } from '../../../../src/core/secrets/settings.js';
 import { pluginArgument } from '../../../../src/run/record/replay-command.js';
 
 const parse = (text: string) => parsePluginSpecs('nemesis', text);
@@ -61,7 +62,8 @@ describe('the grammar of --nemesis and --workload', () => {
   });
 
   it('reads the texts of the replay command', () => {
-    const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/).filter((name) => name !== 'none');
+    // The value of a secret is read as a reference.
+    const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/).filter((name) => name !== 'none' && !mayNameSecret(name));
     const value = fc.stringMatching(/^[a-z0-9.:=]{1,8}$/);
     const specs = fc.array(fc.record({ name: word, options: fc.dictionary(word, value, { noNullPrototype: true }) }), {
       minLength: 1,

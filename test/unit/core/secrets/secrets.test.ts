@@ -312,6 +312,7 @@ describe('configuration', () => {
     ],
     ['a.yaml', 'password: ${DB_PASSWORD}\nkeys: [k1, k2]\nauth: { mode: mutual-tls, listen: "0.0.0.0:80" }'],
     ['a.yaml', 'client-transport-security:\n  key-file: /tls/n1.key\n  client-cert-auth: true\nauth-token: simple'],
+    ['compose.yaml', 'services:\n  db:\n    image: i\nsecrets:\n  db_password:\n    environment: DB_PW'],
     ['a.yaml', 'key: &self [*self]'],
     ['package.json', '{"dependencies": {"js-tokens": "^4.0.0", "jsonwebtoken": "^9.0.2"}}'],
     ['zoo.cfg', 'server.1=n1:2888:3888;2181\nssl.keyStore.location=/a.jks\nquorum.auth.enableSasl=true'],
