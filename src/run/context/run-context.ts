@@ -6,6 +6,7 @@ import type { Checker } from '../../core/contracts/checker.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import type { OwnSteps } from '../../core/contracts/own-steps.js';
 import { protocolOf } from '../../core/contracts/peer-messages.js';
+import { declaredQuorums, type Quorums } from '../../core/contracts/quorums.js';
 import type { DataFile, ServerLog } from '../../core/contracts/server-logs.js';
 import { ownNamesOf } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
@@ -48,6 +49,7 @@ export class RunContext {
   readonly startedAt = new Date();
   readonly plugins = new PluginErrorWatch((error) => this.keepError(error));
   readonly plan: RunPlan;
+  readonly quorums: Quorums;
   readonly hasGuests: boolean;
   /** See the run's option of this name. */
   readonly sparesRequests: boolean;
@@ -105,6 +107,7 @@ export class RunContext {
     const { options, system, traits } = plan;
     const waitedUs = (): Micros => hooks.ask('waitedUs').reduce((sum, each) => sum + each, 0);
     this.plan = plan;
+    this.quorums = declaredQuorums(system, plan.systemOptions, options.nodes);
     this.hasGuests = areGuests(system, traits);
     this.sparesRequests = this.hasGuests && plan.options.lean === true && plan.options.sparesRequests !== false;
     this.counts = new RunCounts(options.nodes, quorumForCounts(plan));

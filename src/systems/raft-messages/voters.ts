@@ -1,5 +1,6 @@
-import { AssayError, type Micros, majority, type NodeId, type TraceHeader } from 'assay/plugin';
+import { AssayError, type Micros, type NodeId, type TraceHeader } from 'assay/plugin';
 import type { KnownVoters, VoterChange } from '../../core/contracts/member-changes.js';
+import { type QuorumSizes, quorumSizes, wholeNodes } from '../../core/contracts/quorums.js';
 import type { PossibleVoters } from '../../core/history/raft/schema.js';
 import type { NameMapping } from './mapping.js';
 
@@ -150,16 +151,10 @@ export function quorumTable(
 ): NonNullable<TraceHeader['network']>['quorums'] {
   if (given === undefined) return undefined;
   const nodes = Math.min(all, declaredVoters);
-  const declared = given === 'majority' ? {} : given;
-  const sizesOf = (voters: number): [election: number, commit: number] => {
-    // A number holds for the whole cluster. With fewer voters, the server may well use less.
-    const [election, commit] = [declared.election, declared.commit].map((size) =>
-      typeof size === 'function' ? size(voters) : size && voters < nodes ? Math.min(size, Math.ceil(voters / 2)) : size,
-    );
-    const rest = (other = voters): number => Math.max(majority(voters), voters - other + 1);
-    return [election ?? rest(commit), commit ?? rest(election)];
-  };
-  const [election, commit] = sizesOf(nodes);
+  // A number holds for the whole cluster. With fewer voters, the server may well use less.
+  const sizesOf = (voters: number): QuorumSizes =>
+    quorumSizes(given, voters, voters < nodes ? Math.ceil(voters / 2) : undefined);
+  const { election, commit } = sizesOf(nodes);
   const isSize = (size: number): boolean => Number.isInteger(size) && size >= 1 && size <= nodes;
   if (election + commit <= nodes || !isSize(election) || !isSize(commit)) {
     throw new AssayError(
@@ -168,7 +163,7 @@ export function quorumTable(
       'For clusters of several sizes, give functions, such as `commit: (voters) => Math.ceil(voters / 2)`.',
     );
   }
-  const sizes = (kind: 0 | 1): number[] =>
-    Array.from({ length: all }, (_, at) => Math.max(1, Math.min(at + 1, Math.ceil(sizesOf(at + 1)[kind]) || 1)));
-  return { election: sizes(0), commit: sizes(1) };
+  const sizes = (kind: keyof QuorumSizes): number[] =>
+    Array.from({ length: all }, (_, at) => wholeNodes(sizesOf(at + 1)[kind], at + 1));
+  return { election: sizes('election'), commit: sizes('commit') };
 }

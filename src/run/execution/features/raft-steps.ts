@@ -32,6 +32,7 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
     system: plan.system,
     whyNoRivals: plan.system.peerMessages?.(plan.systemOptions)?.cannotShow?.VoteOnce,
     nodes: cluster.nodes,
+    quorums: run.quorums,
     functions: cluster.functions,
     files: run.files,
     onDecisivePlaces: run.environment.onDecisivePlaces,

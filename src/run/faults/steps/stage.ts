@@ -1,3 +1,4 @@
+import type { Quorums } from '../../../core/contracts/quorums.js';
 import { RAFT_STEPS } from '../../../core/contracts/raft-steps.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
@@ -67,6 +68,7 @@ export interface Wait {
 }
 
 export interface StageContext {
+  readonly quorums: Quorums;
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly injector: FaultInjector;
