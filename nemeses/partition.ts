@@ -11,6 +11,7 @@ import {
   majority,
   type NemesisContext,
   type NodeId,
+  servingNodes,
   z,
 } from 'assay/plugin';
 
@@ -177,11 +178,13 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
       const leader = context.leader();
       if (leader === undefined) return undefined;
       const others = nodes.filter((node) => node !== leader);
-      const followers = Math.max(0, nodes.length - half - 1);
+      const followers = Math.max(0, nodes.length - servingNodes(context) - 1);
       return linksBetween([leader, ...others.slice(0, followers)], others.slice(followers));
     }
     case 'follower-minority': {
-      const followers = nodes.filter((node) => node !== context.leader()).slice(0, nodes.length - half);
+      const followers = nodes
+        .filter((node) => node !== context.leader())
+        .slice(0, nodes.length - servingNodes(context));
       return linksBetween(
         followers,
         nodes.filter((node) => !followers.includes(node)),

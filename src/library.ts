@@ -19,7 +19,7 @@ export async function run(
 ): Promise<RunRecord> {
   const catalogue = environment.catalogue ?? (await pluginsHere());
   const system = findSystem(options, catalogue);
-  return executeRun(runOptions({ ...ownDefaultsOf(system, options.systemOptions), ...options }), {
+  return executeRun(runOptions({ ...ownDefaultsOf(system, options.systemOptions, options.nodes), ...options }), {
     catalogue,
     signal: new AbortController().signal,
     onProgress: () => {},

@@ -1,3 +1,4 @@
+import { stretchedMs } from '../core/contracts/election-time.js';
 import type { System } from '../core/contracts/system.js';
 import { reportsLeading } from '../core/history/leaders.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -20,6 +21,8 @@ export interface AskLeaderContext extends TimeoutContext {
   readonly nodes: readonly NodeId[];
   readonly requests: Requests;
   readonly address: AddressOf;
+  /** The declared time of an election. Default: it is short. */
+  readonly electionMs?: number | undefined;
   /** See `ClusterOptions`. */
   readonly isChangeHopeless?: ((askedUs: Micros) => boolean) | undefined;
 }
@@ -36,7 +39,7 @@ export async function askLeader<Reply extends ProbeResult>(
   ask: (leader: NodeId) => Promise<Reply>,
   isHopeless = (): boolean => false,
 ): Promise<Reply | ProbeResult> {
-  const patience = new FaultAwareTimeout(ports, patienceMs);
+  const patience = new FaultAwareTimeout(ports, stretchedMs(patienceMs, ports.electionMs));
   const equalPauses = new FaultAwareTimeout(ports, VARY_PAUSES_AFTER_MS);
   for (let tries = 1; ; tries++) {
     const leader = await leaderOf(ports);

@@ -52,6 +52,8 @@ export interface FaultSettings {
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
   /** Which nodes vote, as far as Assay's own changes of members tell. */
   readonly votersAt?: VotersAt | undefined;
+  /** The declared time of an election. A slow one lengthens the waits for a leader. */
+  readonly electionMs?: number | undefined;
   /** Kinds of fault that may be injected. */
   readonly kinds: readonly FaultKind[];
   /** Overrides of the system's options that nodes may be restarted with during the run. */

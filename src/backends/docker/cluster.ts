@@ -204,7 +204,7 @@ export class DockerCluster implements Cluster {
     );
     this.direct = httpRequests(this.address, ports);
     this.control = httpRequests((node) => this.container(node).controlAddress);
-    const waiting = { clock: this.clock, calmFromUs: options.calmFromUs };
+    const waiting = { clock: this.clock, calmFromUs: options.calmFromUs, electionMs: options.electionMs };
     this.clocks = new Map(
       [...containers].map(([id, node]) => [id, new NodeClockFaults(node, this.direct, this.control, waiting)]),
     );

@@ -150,6 +150,7 @@ class SimCluster implements Cluster {
       system: options.system,
       nodes,
       clock: this.clock,
+      electionMs: options.electionMs,
       calmFromUs: options.calmFromUs,
       isChangeHopeless: options.isChangeHopeless,
       requests: this.ownRequests,

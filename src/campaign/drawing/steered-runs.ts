@@ -163,7 +163,7 @@ function nemesesOf(steps: Steps, random: Random, tempo = 1): RunOptions['nemeses
 
 function calmRun(target: TargetSystem, nodes: number, seed: number, setup?: Setup): RunOptions {
   const { timing, scale, system, givenOptions } = target;
-  const promisedMs = target.electionMs() ?? system.electionMs?.(target.chosenOptions);
+  const promisedMs = target.electionMs();
   const electionMs = Math.max(promisedMs ?? 0, timing?.electionMs ?? 0) || electionMsOf({});
   const main = target.workloadOf(target.plain(seed));
   const cumulative = setup?.hasRetries ? target.workloads.filter(({ name }) => CUMULATIVE.includes(name)) : [];

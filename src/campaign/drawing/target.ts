@@ -1,4 +1,6 @@
+import { declaredElectionMs } from '../../core/contracts/election-time.js';
 import { defaultBackendOf, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { declaredQuorums, type Quorums } from '../../core/contracts/quorums.js';
 import { keepsSize, type System, whyAdapterForbidsSize } from '../../core/contracts/system.js';
 import { variesOptions } from '../../core/contracts/system-groups.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
@@ -10,13 +12,22 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../run/catalogue/catalogue.js';
 import { sharingWith } from '../../run/catalogue/combined/sharing.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
-import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
+import {
+  type ElectionLimits,
+  leastLimitsOf,
+  RUN_DEFAULTS,
+  runOptions,
+  withLeastLimits,
+} from '../../run/plan/defaults.js';
 import { mostFaultyFor } from '../../run/plan/most-faulty.js';
 import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
 import type { SearchOptions } from '../loop/search.js';
 import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { DrawRanges } from './draw-ranges.js';
 import { hasFixedPeers } from './fixed-peers.js';
+
+/** A run may draw timeouts for its system that are up to this many times the chosen ones. */
+const DRAWN_SLOWDOWN = 2;
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
 export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'> {
@@ -61,6 +72,7 @@ export class TargetSystem implements ResolvedSystem {
   readonly hasOwnSpecification: boolean;
   /** The start timeout that the user or the adapter gave. Empty if neither did. */
   readonly startLimit: Pick<RunOptions, 'startTimeoutMs'>;
+  private readonly leastLimits: ElectionLimits;
   scale: DrawRanges;
   timing: Calibration | undefined;
   /** Whether Assay sees functions of the program. That is assumed until a run shows otherwise. */
@@ -87,8 +99,9 @@ export class TargetSystem implements ResolvedSystem {
     this.chosenOptions = chosenOptions;
     this.backend = backend;
     this.traits = traits;
-    this.scale = scaleFor();
-    const { startTimeoutMs = system.runDefaults?.startTimeoutMs } = givenOptions;
+    this.leastLimits = leastLimitsOf(system, chosenOptions, givenOptions.nodes ?? system.defaultNodes);
+    this.scale = this.withLeastLimits(scaleFor());
+    const { startTimeoutMs = withLeastLimits(system.runDefaults, this.leastLimits).startTimeoutMs } = givenOptions;
     this.startLimit = startTimeoutMs ? { startTimeoutMs } : {};
     // A program's options describe what it is and what it claims, and a server's options are safe only as given.
     const { program, image } = nodeTraitsOf(system);
@@ -115,7 +128,16 @@ export class TargetSystem implements ResolvedSystem {
 
   /** Scales all further runs to these figures as they are. */
   calibrate(calibration: Calibration): void {
-    this.scale = this.scaleFor(calibration);
+    this.scale = this.withLeastLimits(this.scaleFor(calibration));
+  }
+
+  private withLeastLimits(scale: DrawRanges): DrawRanges {
+    const { recoveryMs, operationTimeoutMs } = this.leastLimits;
+    return {
+      ...scale,
+      recoveryMs: Math.max(scale.recoveryMs, DRAWN_SLOWDOWN * recoveryMs),
+      operationTimeoutsMs: scale.operationTimeoutsMs.map((ms) => Math.max(ms, operationTimeoutMs)),
+    };
   }
 
   /** The pace that a run has measured. Undefined if the nodes never served a client. */
@@ -139,7 +161,7 @@ export class TargetSystem implements ResolvedSystem {
     const { name } = this.workloads.find((each) => each.name === RUN_DEFAULTS.workload) ?? this.workloads[0] ?? {};
     const workload = { workload: name ?? RUN_DEFAULTS.workload, workloadOptions: chosen?.options ?? {} };
     // An adapter that asks for more patience knows that its clients need it.
-    const { operationTimeoutMs: ownMs = 0 } = this.system.runDefaults ?? {};
+    const { operationTimeoutMs: ownMs = 0 } = withLeastLimits(this.system.runDefaults, this.leastLimits);
     const limits = { operationTimeoutMs: Math.max(RUN_DEFAULTS.operationTimeoutMs, ownMs), ...this.startLimit };
     return runOptions({ system, systemOptions, nodes, ...workload, backend: this.backend, ...limits, seed });
   }
@@ -172,7 +194,12 @@ export class TargetSystem implements ResolvedSystem {
 
   /** The longest election, if the adapter says so. */
   electionMs(options = this.chosenOptions): number | undefined {
-    return this.system.steadiness?.(options, this.givenOptions.nodes ?? this.system.defaultNodes)?.electionMs;
+    return declaredElectionMs(this.system, options, this.givenOptions.nodes ?? this.system.defaultNodes);
+  }
+
+  quorumsOf({ systemOptions, nodes }: Pick<RunOptions, 'systemOptions' | 'nodes'>): Quorums {
+    const { system } = this;
+    return declaredQuorums(system, parseOptions(`system ${system.name}`, system.options, systemOptions), nodes);
   }
 
   /** The factor by which these options make elections longer than the measured ones. 1 if that is unknown. */

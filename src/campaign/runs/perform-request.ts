@@ -311,7 +311,12 @@ export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
   const idle = ({ name }: Checker): Checker => idleChecker(name, "--without-traces ignores the nodes' steps");
   const systems = [...catalogue.systems].map(([name, system]): [string, System] => [
     name,
-    { ...system, peerMessages: () => undefined, traceCheckers: (context) => system.traceCheckers(context).map(idle) },
+    {
+      ...system,
+      peerMessages: () => undefined,
+      unreadMessages: (options) => system.peerMessages?.(options) ?? system.unreadMessages?.(options),
+      traceCheckers: (context) => system.traceCheckers(context).map(idle),
+    },
   ]);
   return { ...catalogue, systems: new Map(systems) };
 }

@@ -9,7 +9,7 @@ import { faultsWithoutQuorum, type QuorumRule } from '../liveness/quorum.js';
 const LEAST_US = 3_000_000;
 
 /** What a correct cluster needs in order to serve under faults. */
-export interface ServiceNeeds extends Pick<QuorumRule, 'nodes' | 'quorum'> {
+export interface ServiceNeeds extends Pick<QuorumRule, 'nodes' | 'quorum' | 'servingAmong'> {
   /** The declared time of one election. Default: 0. */
   readonly electionMs?: number | undefined;
   /** Default: the system tolerates only crashes. */

@@ -1,7 +1,8 @@
+import { declaredElectionMs } from '../../core/contracts/election-time.js';
+import { declaredQuorums } from '../../core/contracts/quorums.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { System } from '../../core/contracts/system.js';
 import { byzantinePromiseOf, type Tolerance } from '../../core/contracts/tolerance.js';
-import { majority } from '../../core/kernel/ids.js';
 
 /** The liveness limits that a system promises under its current options. An undefined field means no promise. */
 export interface ProgressLimits {
@@ -10,6 +11,8 @@ export interface ProgressLimits {
   readonly byzantine: Required<Tolerance> | undefined;
   /** How many nodes must be healthy for the cluster to serve. */
   readonly quorum: number;
+  /** The same for fewer members. */
+  readonly servingAmong: (members: number) => number;
   readonly catchUpMs: number | undefined;
   readonly membershipChangeMs: number | undefined;
   readonly atRestMs: number | undefined;
@@ -38,17 +41,17 @@ export function progressLimitsOf(system: System, options: Record<string, unknown
       ? undefined
       : { electionMs: declaredMs, toleratedStallMs: ELECTIONS.toleratedStall * declaredMs };
   const byzantine = byzantinePromiseOf(system, options, nodes);
-  const stated = (written ?? usualSteadiness(system, nodes))?.quorum;
-  const quorum = byzantine ? Math.max(byzantine.quorum, stated ?? 0) : (stated ?? majority(nodes));
+  const { serving: quorum, servingAmong } = declaredQuorums(system, options, nodes);
   const steadiness = written && { ...written, quorum };
   const atRestMs = system.atRestMs ? system.atRestMs(options) : declaredMs;
-  const electionMs = atRestMs ?? steadiness?.electionMs ?? declaredMs;
+  const electionMs = atRestMs ?? declaredElectionMs(system, options, nodes);
   return {
     steadiness,
     byzantine,
     atRestMs,
     electionMs,
     quorum,
+    servingAmong,
     catchUpMs: system.catchUpMs ? system.catchUpMs(options) : times(ELECTIONS.catchUp),
     membershipChangeMs: system.membershipChangeMs
       ? system.membershipChangeMs(options)
@@ -57,10 +60,4 @@ export function progressLimitsOf(system: System, options: Record<string, unknown
       ? atRestMs !== undefined
       : electionMs !== undefined || !(system.steadiness || system.electionMs),
   };
-}
-
-/** The promise under the system's default options. An option may switch off `steadiness`, but its quorum stays the same. */
-function usualSteadiness(system: System, nodes: number): Steadiness | undefined {
-  const defaults = system.options.safeParse({}).data;
-  return defaults && system.steadiness?.(defaults, nodes);
 }

@@ -115,7 +115,8 @@ export class LivenessChecks {
     const excuses = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
       .filter(([, { treatment }]) => treatment === 'safety-only')
       .map(([kind, { reason }]) => [kind, reason] as const);
-    const cluster = { nodes, quorum: this.limits.quorum, outsidersStayDown: system.returnsEmpty === true };
+    const { quorum, servingAmong } = this.limits;
+    const cluster = { nodes, quorum, servingAmong, outsidersStayDown: system.returnsEmpty === true };
     const electionUs = (): Micros => usFromMs(electionMs) || this.leaderships.electionUs;
     const judgesReads = options.readsFirst && virtualTime && options.reportsLeader && !options.hasUsersWorkload;
     const readsFirst = judgesReads ? new BlockedReadsCheck(health, { nodes, electionUs }) : undefined;
@@ -205,8 +206,10 @@ export class LivenessChecks {
 
   /** Whether the faults in force leave a quorum that should serve, so that `steady-service` would judge an outage. */
   get expectsService(): boolean {
-    const { quorum, steadiness } = this.limits;
-    const found = this.isExcused ? undefined : healthyQuorum(this.health, { nodes: this.options.nodes, quorum });
+    const { quorum, servingAmong, steadiness } = this.limits;
+    const found = this.isExcused
+      ? undefined
+      : healthyQuorum(this.health, { nodes: this.options.nodes, quorum, servingAmong });
     return found !== undefined && (found.isSealed || steadiness?.partialPartitions === true);
   }
 
@@ -258,7 +261,8 @@ export class LivenessChecks {
 
   /** What a quorum is for `healed-majority`. */
   get quorumRule(): QuorumRule {
-    return { nodes: this.options.nodes, quorum: this.limits.quorum, modelsRemovals: true, faulty: this.health };
+    const { quorum, servingAmong } = this.limits;
+    return { nodes: this.options.nodes, quorum, servingAmong, modelsRemovals: true, faulty: this.health };
   }
 
   /**
@@ -267,13 +271,14 @@ export class LivenessChecks {
    */
   private steadyRule(): ProgressRule | undefined {
     const { system, nodes, virtualTime, operationTimeoutMs, reportsLeader, isLean = false } = this.options;
-    const { steadiness, quorum, catchUpMs } = this.limits;
+    const { steadiness, quorum, servingAmong, catchUpMs } = this.limits;
     const sparesHeals = this.healedMajority !== undefined;
     const clientsBackOff = system.programOfClient !== undefined;
     const isReal = !virtualTime;
     const common = {
       nodes,
       quorum,
+      servingAmong,
       catchUpMs,
       operationTimeoutMs,
       words: system.words,

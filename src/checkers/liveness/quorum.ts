@@ -20,6 +20,8 @@ interface Quorum {
 export interface QuorumRule {
   readonly nodes: readonly NodeId[];
   readonly quorum: number;
+  /** How many of fewer members it needs. Default: a majority. */
+  readonly servingAmong?: ((members: number) => number) | undefined;
   /** Whether a removed node that could not be added again stays down. Otherwise it runs with its data. Default: false. */
   readonly outsidersStayDown?: boolean;
   /** Whether a quorum is also sought while a node is removed. Default: false. */
@@ -64,7 +66,7 @@ export function faultsWithoutQuorum(health: HealthTracker, rule: QuorumRule): st
 /** Like {@link healthyQuorum}, under these faults. */
 export function quorumUnder(
   faults: readonly Fault[],
-  { nodes, quorum, modelsRemovals, faulty }: QuorumRule,
+  { nodes, quorum, servingAmong = majority, modelsRemovals, faulty }: QuorumRule,
 ): Quorum | undefined {
   const traitors = faulty?.copied ?? new Set<NodeId>();
   if (faulty && traitors.size > faulty.toleratedAmong(nodes.length)) return undefined;
@@ -93,7 +95,7 @@ export function quorumUnder(
   const electorates = [voters, voters.filter((node) => !leaving.includes(node))];
   // A system that needs more than a majority needs no fewer nodes during a change.
   const neededOf = (all: readonly NodeId[]): number =>
-    all === voters && quorum > majority(nodes.length) ? quorum : majority(all.length);
+    all === voters && quorum > majority(nodes.length) ? quorum : servingAmong(all.length);
   // A traitor's lies may outlast their heal. After its request for a far view, for example, PBFT ignores its honest ones.
   const counts = (node: NodeId): boolean => !faulty?.forgetful.has(node) && !faulty?.traitors.has(node);
   const decides = (group: readonly NodeId[]): boolean =>

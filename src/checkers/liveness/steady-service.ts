@@ -22,7 +22,7 @@ import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { quorumMayNeedLink } from './tcp-waits.js';
 
-export interface SteadyServiceOptions extends Steadiness {
+export interface SteadyServiceOptions extends Steadiness, Pick<QuorumRule, 'servingAmong'> {
   readonly nodes: readonly NodeId[];
   readonly quorum: number;
   readonly operationTimeoutMs: number;
@@ -213,7 +213,7 @@ class SteadyServiceChecker implements ProgressRule {
     options: SteadyServiceOptions,
   ) {
     const { nodes, quorum, electionMs, backsOff = false, operationTimeoutMs, words = LEADER_WORDS } = options;
-    this.rule = { nodes, quorum };
+    this.rule = { nodes, quorum, servingAmong: options.servingAmong };
     this.words = words;
     this.electionUs = usFromMs(electionMs);
     // Cap the tolerated stall at half the operation timeout. Otherwise clients with a short timeout would give up

@@ -21,6 +21,7 @@ import type { ChosenWorkload } from '../../results/store/strategy-states.js';
 import { type Catalogue, findPlugin, originOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/overridden-plugins.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
+import { ownDefaultsOf } from '../../run/plan/defaults.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import {
@@ -166,7 +167,8 @@ async function optionsOf(
     : await usableBackends(system, newSystemOptions(command, system), catalogue, session);
   const seed = flags.seed ?? randomSeed();
   const isDefault = (name: LoadOption) => command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default';
-  const load = (name: LoadOption, value: number) => (isDefault(name) ? (system.runDefaults?.[name] ?? value) : value);
+  const own = ownDefaultsOf(system, newSystemOptions(command, system), flags.nodes);
+  const load = (name: LoadOption, value: number) => (isDefault(name) ? (own[name] ?? value) : value);
   const options: CertifyOptions = {
     system: system.name,
     systemOptions: newSystemOptions(command, system),

@@ -156,7 +156,7 @@ export function addRunCommand(program: Command, session: Session): void {
 function runOptions(systemName: string, flags: RunFlags, command: Command, catalogue: Catalogue): RunOptions {
   const systemOptions = newSystemOptions(command, findPlugin('system', systemName, catalogue.systems));
   const system = findSystem({ system: systemName, systemOptions }, catalogue);
-  const own = ownDefaultsOf(system, systemOptions);
+  const own = ownDefaultsOf(system, systemOptions, flags.nodes);
   const chosen = <Flag extends keyof RunFlags>(flag: Flag, ofSystem: RunFlags[Flag] | undefined): RunFlags[Flag] =>
     command.getOptionValueSource(flag) === 'default' ? (ofSystem ?? flags[flag]) : flags[flag];
   const { nodeClients, startTimeout: startTimeoutMs = own.startTimeoutMs } = flags;

@@ -51,7 +51,7 @@ export interface NemesisContext<Options> {
   readonly leaderless?: boolean;
   /** How many traitors the system tolerates. Absent if it promises none. */
   readonly tolerated?: number;
-  /** How many nodes the cluster needs to serve, if it tolerates traitors. Read it with `servingNodes`. */
+  /** How many nodes the cluster needs to serve, if that is more than a majority. Read it with `servingNodes`. */
   readonly quorum?: number;
   /** Whether traitors have the behaviours in `COPIES`, and no scripted lies. Default: false. */
   readonly onlyCopies?: boolean;

@@ -21,6 +21,8 @@ export interface Quorums extends QuorumSizes {
   readonly isDeclared: boolean;
   /** The sizes that suffice for another number of voters, as after a change of members. */
   among(voters: number): QuorumSizes;
+  /** Like `serving`, for fewer members, as far as `peerMessages` tells. */
+  servingAmong(members: number): number;
 }
 
 /**
@@ -28,7 +30,7 @@ export interface Quorums extends QuorumSizes {
  * the `quorum` of `byzantine` and of `steadiness`. Default: majorities.
  */
 export function declaredQuorums(system: System, options: Record<string, unknown>, nodes: number): Quorums {
-  const messages = system.peerMessages?.(options);
+  const messages = system.peerMessages?.(options) ?? system.unreadMessages?.(options);
   const mapped = (messages?.mapping ?? {}) as Pick<PeerMessages, 'quorums' | 'voters'>;
   const given = messages?.quorums ?? mapped.quorums;
   const voters = Math.min(nodes, messages?.voters ?? mapped.voters ?? nodes);
@@ -38,12 +40,17 @@ export function declaredQuorums(system: System, options: Record<string, unknown>
     const { election, commit } = quorumSizes(given, count);
     return { election: wholeNodes(election, count), commit: wholeNodes(commit, count) };
   };
-  const { election, commit } = among(voters);
-  // The nodes that remain may include all that have no vote.
-  const ofMessages = given || voters < nodes ? nodes - voters + Math.max(election, commit) : undefined;
+  const servingAmong = (members: number): number => {
+    // The nodes that remain may include all that have no vote.
+    const voting = Math.max(1, members - (nodes - voters));
+    const { election, commit } = among(voting);
+    return members - voting + Math.max(election, commit);
+  };
+  const ofMessages = given || voters < nodes ? servingAmong(nodes) : undefined;
   const stated = [ofMessages, byzantine, steadyQuorum(system, options, nodes)].filter((size) => size !== undefined);
   const isDeclared = stated.length > 0;
-  return { election, commit, voters, serving: isDeclared ? Math.max(...stated) : majority(nodes), isDeclared, among };
+  const serving = isDeclared ? Math.max(...stated) : majority(nodes);
+  return { ...among(voters), voters, serving, isDeclared, among, servingAmong };
 }
 
 /**

@@ -16,6 +16,7 @@ import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
 import type { MemberChanges } from './member-changes.js';
 import type { OptionsSchema } from './options.js';
 import type { OwnSteps } from './own-steps.js';
+import type { PeerMessages } from './peer-messages.js';
 import type { ProgramNode } from './program.js';
 import type { Protocol } from './protocol.js';
 import {
@@ -444,6 +445,8 @@ export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared =
   readonly promisedByzantine?: unknown;
   /** Set by Assay if `byzantine` promises nothing with the chosen options, or else with the default ones. */
   readonly isByzantineOff?: boolean;
+  /** Set by Assay to `peerMessages` if it is told to read no messages. The quorums declared there still hold. */
+  unreadMessages?(options: z.output<Schema>): PeerMessages | undefined;
   /** Set by Assay if files that an option names say what the machines run. It changes with them, as a program's hash does. */
   settingsHash?(options: z.output<Schema>): string | undefined;
 }

@@ -6,6 +6,7 @@ import type { NemesisContext } from './nemesis.js';
  * Values of the option `target`, which says which nodes a nemesis attacks. `any` alternates between one node, a
  * minority and the leader. It always leaves a quorum of the cluster available, whatever other nemeses do, so that
  * clients can make progress. One or two nodes have no such quorum, so there it takes one node at a time. The other values ignore other nemeses.
+ * `majority` takes a quorum, and `minority` at most the rest.
  */
 export const TARGETS = ['any', 'one', 'minority', 'majority', 'all', 'leader'] as const;
 export type Target = (typeof TARGETS)[number];
@@ -42,7 +43,7 @@ export function chooseTargets(context: NemesisContext<unknown>, target: Target):
     case 'minority':
       return take(context, random.int(1, minority));
     case 'majority':
-      return take(context, majority(nodes.length));
+      return take(context, servingNodes(context));
     case 'all':
       return [...available];
     case 'leader': {
@@ -52,7 +53,7 @@ export function chooseTargets(context: NemesisContext<unknown>, target: Target):
   }
 }
 
-/** How many nodes must stay available so that clients are served: a majority, or the larger quorum of a Byzantine system. */
+/** How many nodes must stay available so that clients are served: a majority, or the larger quorum that the adapter declares. */
 export function servingNodes({ nodes, quorum = 0 }: Pick<NemesisContext<unknown>, 'nodes' | 'quorum'>): number {
   return Math.max(majority(nodes.length), quorum);
 }

@@ -5,11 +5,10 @@ import { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
-import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import { runsTestCommands } from '../../core/contracts/test-commands.js';
-import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../core/contracts/tolerance.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
@@ -17,7 +16,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { isTimed } from '../../results/store/scripts.js';
 import { requireCheckers } from '../catalogue/combined/part-checkers.js';
 import { makesFaulty } from '../plan/most-faulty.js';
-import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from '../plan/plan-run.js';
+import { hasSteadyClocks, plannedKinds, quorumForFaults, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 import { IsolatedChecker } from './isolated-checker.js';
 import { createLivenessChecks } from './liveness-of.js';
 
@@ -78,7 +77,7 @@ export function createWorkloadAndCheckers(
       repeatsEpisodes: options.lean === true && isTimed(options) && !options.schedule?.shows,
       hasScripts,
       nodes: options.nodes,
-      quorum: quorumForCounts(plan),
+      quorum: quorumForFaults(plan),
       needs: { ...liveness.limits, nodes: nodeIdsOfRun(options) },
       mayStayDown: system.mayStayDown,
       companions: Object.keys(companionsOf(system, systemOptions)),
@@ -103,14 +102,6 @@ export function createWorkloadAndCheckers(
     liveness,
     commands,
   };
-}
-
-/**
- * The promised quorum, by which a run's counts tell an outage. Hosted nodes keep a majority, because the counts decide
- * the events of their stored runs.
- */
-export function quorumForCounts({ system, systemOptions, options }: RunPlan): number | undefined {
-  return nodeTraitsOf(system).hosted ? undefined : byzantinePromiseOf(system, systemOptions, options.nodes)?.quorum;
 }
 
 /**
@@ -141,9 +132,9 @@ function expectsLeaderChange(plan: RunPlan): boolean {
   return canChangeLeader(plan) && dueNemeses(plan).some((each) => each.nemesis.disturbsLeader && reachesAll(each));
 }
 
-/** One or two nodes cannot elect another leader without the one that they have. */
+/** One or two nodes cannot elect another leader without the one that they have. Nor can more, if an election needs all. */
 function canChangeLeader(plan: RunPlan): boolean {
-  return plan.options.nodes > 2 && reportsLeader(plan);
+  return plan.options.nodes > Math.max(2, quorumForFaults(plan)) && reportsLeader(plan);
 }
 
 /**

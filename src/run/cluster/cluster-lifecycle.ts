@@ -104,6 +104,7 @@ function faultSettings(run: RunContext): FaultSettings {
   return {
     mayHaveFailedWrite: (node) => badDisks.has(node),
     votersAt: voters.at,
+    electionMs: liveness.limits.electionMs,
     kinds: plannedKinds(plan),
     upgrades: upgradesOf(plan),
     calmFromUs: () => Math.max(hooks.ask('calmFromUs')[0] ?? 0, liveness.health.tcp.untilUs),

@@ -18,7 +18,7 @@ import { FsyncLatencyMeter } from './fsync-latency-meter.js';
 import { type LeanPollIntervals, StatusPoller } from './status-poller.js';
 
 /** Longest wait for a first leader; after it, load and faults start without one. */
-const LEADER_TIMEOUT_MS = 10_000;
+const LEADER_TIMEOUT = { ms: 10_000, elections: 3 } as const;
 
 const START_TIMEOUT_MS = 30_000;
 
@@ -151,7 +151,8 @@ export class Testbed {
     if (!reportsLeader(run.plan)) return;
     // The start could not wait for a leader that only a client program reports.
     const { startTimeoutMs = START_TIMEOUT_MS } = run.plan.options;
-    const limitMs = LEADER_TIMEOUT_MS + (isAnsweredByProgram(run.plan.system, 'status') ? startTimeoutMs : 0);
+    const electingMs = Math.max(LEADER_TIMEOUT.ms, LEADER_TIMEOUT.elections * (run.liveness.limits.electionMs ?? 0));
+    const limitMs = electingMs + (isAnsweredByProgram(run.plan.system, 'status') ? startTimeoutMs : 0);
     const deadlineUs = clock.nowUs() + usFromMs(limitMs);
     while (leader() === undefined && clock.nowUs() < deadlineUs) await sleep(clock, usFromMs(50));
     if (leader() === undefined) run.note(`no node led within ${limitMs / 1000} s of the start`);

@@ -1,5 +1,6 @@
 import type { IdleRequestChecker } from '../../checkers/liveness/rest/idle-requests.js';
 import type { LeaderAgreement } from '../../checkers/liveness/rest/statuses.js';
+import { stretchedMs } from '../../core/contracts/election-time.js';
 import type { Client, ClientContext, System } from '../../core/contracts/system.js';
 import type { NodeStatus, Operation } from '../../core/history/events.js';
 import type { QuietPeriodTest } from '../../core/history/liveness-events.js';
@@ -241,12 +242,13 @@ class Examination {
   }
 
   private async perform(operations: readonly Operation[], home?: NodeId): Promise<void> {
-    const { observed, newClient } = this.context;
+    const { observed, newClient, electionMs } = this.context;
+    const timeoutMs = stretchedMs(TIMEOUT_MS, electionMs);
     let what = 'a new client';
-    const client = newClient({ requests: this.requestsFor(() => what), timeoutMs: TIMEOUT_MS, ...(home && { home }) });
+    const client = newClient({ requests: this.requestsFor(() => what), timeoutMs, ...(home && { home }) });
     for (const operation of operations) {
       what = `a client's ${operation.f}${operation.key === undefined ? '' : ` of ${operation.key}`}`;
-      await observed.ask(client, operation, { timeoutMs: TIMEOUT_MS, home, keepsValue: home !== undefined });
+      await observed.ask(client, operation, { timeoutMs, home, keepsValue: home !== undefined });
       if (this.judge.isFailing) break;
     }
     void closeClient(client);

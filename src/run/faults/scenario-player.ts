@@ -320,9 +320,9 @@ export class ScenarioPlayer {
     pace: Random,
     entered: PausedEntry | undefined,
   ): Promise<Played> {
-    const { nodes, quorum = 0, electionsMs, probing } = this.context;
+    const { nodes, quorum = 0, electionsMs } = this.context;
     const previous = earlier.at(-1);
-    const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);
+    const evidenceMs = Math.max(EVIDENCE_MS, electionsMs);
     const holdUs = usFromMs(faultDurationMsOf(step, episode, pace));
     const played: Played = {
       isReleased: false,

@@ -69,9 +69,10 @@ export class Clients {
   /** A client whose operations are not part of the history. */
   readonly newUnrecorded = (own: OwnContext): Client => this.newClient(this.lateProcess++, own);
 
-  /** Time for a few elections. The clients' timeout is all that every run knows of that. */
+  /** Time for a few elections, or for one that is declared to be slow. The clients' timeout is all that every run knows. */
   get electionsMs(): number {
-    return 2 * this.run.plan.options.operationTimeoutMs;
+    const { plan, liveness } = this.run;
+    return Math.max(2 * plan.options.operationTimeoutMs, Math.ceil(1.5 * (liveness.limits.electionMs ?? 0)));
   }
 
   get pauses(): InjectorContext['pauses'] {

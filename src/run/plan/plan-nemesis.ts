@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { declaredElectionMs, stretchedMs } from '../../core/contracts/election-time.js';
 import type { Nemesis, NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
@@ -136,7 +137,11 @@ export function planNemesis(
   if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw noFileDamageError(`nemesis ${name}`);
   if (!isImpossible) nemesis.requireFit?.(options, abilities);
   if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
-  const { interval: intervalMs, duration: durationMs } = options as RoundOptions;
+  const { interval, duration } = options as RoundOptions;
+  // At the default pace, a cluster with slow elections would have no time to serve.
+  const electionMs = declaredElectionMs(place.system, place.systemOptions, place.run.nodes);
+  const intervalMs = 'interval' in given ? interval : stretchedMs(interval, electionMs);
+  const durationMs = 'duration' in given || duration === 'any' ? duration : stretchedMs(duration, electionMs);
   const timing = timingOf(nemesis, options as RoundOptions);
   const { episode, cue, order, type, after, until, victim, rounds = episode && 1 } = timing;
   requireEnding(nemesis, options, timing);

@@ -2,13 +2,16 @@ import type { Backend } from '../../backends/cluster.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
 import { withImpliedOptions, withOptionChanges } from '../../core/contracts/program-options.js';
+import { declaredQuorums } from '../../core/contracts/quorums.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
+import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { Workload } from '../../core/contracts/workload.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { majority } from '../../core/kernel/ids.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import {
@@ -161,6 +164,15 @@ export function isLeaderless({ system, workload }: Pick<RunPlan, 'system' | 'wor
 /** Whether the nodes themselves say who leads, so that a run can wait for a leader and expect another. */
 export function reportsLeader(plan: Pick<RunPlan, 'system' | 'systemOptions' | 'workload'>): boolean {
   return !isLeaderless(plan) && !plan.system.guessesRoles?.(plan.systemOptions);
+}
+
+/**
+ * The quorum that nemeses spare, and by which a run's counts tell an outage. Hosted nodes that tolerate traitors keep a
+ * majority, because it decides the events of their stored runs.
+ */
+export function quorumForFaults({ system, systemOptions, options: { nodes } }: RunPlan): number {
+  const keepsMajority = nodeTraitsOf(system).hosted && byzantinePromiseOf(system, systemOptions, nodes);
+  return keepsMajority ? majority(nodes) : declaredQuorums(system, systemOptions, nodes).serving;
 }
 
 /** Whether every node's clock shows the run's time. */

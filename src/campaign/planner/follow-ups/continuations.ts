@@ -50,7 +50,12 @@ export async function nextContinuation(
   const { warned, turn } = chosen;
   const title = `continuation ${later.length + 1}`;
   const random = new Random(options.seed).fork(`${title} of run ${number}`);
-  const continued = continuationOf(warned, turn)(warned, electionMsOf(state.timing), random);
+  const continued = continuationOf(warned, turn)(
+    warned,
+    electionMsOf(state.timing),
+    random,
+    drawer.target.quorumsOf(warned.run),
+  );
   return { title: `run ${number}, ${title}`, number, options: continued, isFixed: true };
 }
 

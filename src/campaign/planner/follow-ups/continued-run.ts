@@ -1,3 +1,4 @@
+import type { Quorums } from '../../../core/contracts/quorums.js';
 import type { Bounds } from '../../../core/kernel/bounds.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
@@ -7,8 +8,16 @@ import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import { drawLogUniform } from '../../drawing/option-space.js';
 import type { RunWithWarning } from '../../runs/run-summary.js';
 
-/** Makes the follow-up run of a warning. */
-export type Continuation = (warned: RunWithWarning, electionMs: number, random: Random) => ScheduledRun;
+/** The quorums that a follow-up run's cuts aim at. */
+export type CutSizes = Pick<Quorums, 'commit' | 'serving'>;
+
+/** Makes the follow-up run of a warning. Its quorums are majorities by default. */
+export type Continuation = (
+  warned: RunWithWarning,
+  electionMs: number,
+  random: Random,
+  quorums?: CutSizes,
+) => ScheduledRun;
 
 /**
  * The run with these faults, until `endMs`. The seed gives the operations of a run without episodes. Episodes add

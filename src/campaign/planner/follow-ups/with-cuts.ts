@@ -8,7 +8,7 @@ import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import { drawLogUniform } from '../../drawing/option-space.js';
 import type { RunWithWarning } from '../../runs/run-summary.js';
 
-import { continued, cut, drawUs, faultsUpTo } from './continued-run.js';
+import { type CutSizes, continued, cut, drawUs, faultsUpTo } from './continued-run.js';
 
 // Continuations that keep a cluster from repairing a step against its protocol.
 
@@ -36,8 +36,14 @@ const BLACKOUT = { afterMs: { from: 0.01, to: 3 }, lastsMs: 100 } as const;
  * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that no leader
  * repairs the step's damage. Earlier faults end at that step, except that faults of the nemesis `packet` may stay.
  */
-export function chasingLeaders(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+export function chasingLeaders(
+  warned: RunWithWarning,
+  electionMs: number,
+  random: Random,
+  quorums?: CutSizes,
+): ScheduledRun {
   const { run, nodes, atUs, node } = warned;
+  const spare = nodes.length - (quorums?.serving ?? majority(nodes.length));
   const cuts: ScheduledFault[] = [];
   let fromUs = atUs + 1;
   for (let number = 0; number < CUTS; number++) {
@@ -45,7 +51,7 @@ export function chasingLeaders(warned: RunWithWarning, electionMs: number, rando
     const isOwn = number === 0 && node !== undefined && random.chance(0.4);
     const victim = isOwn ? node : random.pick(nodes);
     const others = random.shuffle(nodes.filter((each) => each !== victim));
-    const side = [victim, ...others.splice(0, random.int(0, Math.max(0, Math.ceil(nodes.length / 2) - 2)))];
+    const side = [victim, ...others.splice(0, random.int(0, Math.max(0, spare - 1)))];
     const untilUs = fromUs + drawUs(LASTS, electionMs, random);
     cuts.push({ ...cut(fromUs, untilUs, linksBetween(side, others)), ...(!isOwn && { leader: victim }) });
     fromUs = untilUs;
@@ -62,10 +68,11 @@ export function hidingStep(
   warned: RunWithWarning,
   electionMs: number,
   random: Random,
+  quorums?: CutSizes,
   beforeUs?: Micros,
 ): ScheduledRun {
   const { run, nodes, atUs, node } = warned;
-  if (node === undefined) return chasingLeaders(warned, electionMs, random);
+  if (node === undefined) return chasingLeaders(warned, electionMs, random, quorums);
   const links = nodes.filter((to) => to !== node).map((to) => ({ from: node, to }));
   const untilUs = atUs + drawUs(SILENCE.after, electionMs, random);
   const silence = cut(atUs - (beforeUs ?? drawUs(SILENCE.before, electionMs, random)), untilUs, links);
@@ -73,21 +80,31 @@ export function hidingStep(
 }
 
 /** The warning of a wrong election begins with its term's first request. The node still gets the answers to earlier ones. */
-export function hidingTerm(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
-  return hidingStep(warned, electionMs, random, 1);
+export function hidingTerm(
+  warned: RunWithWarning,
+  electionMs: number,
+  random: Random,
+  quorums?: CutSizes,
+): ScheduledRun {
+  return hidingStep(warned, electionMs, random, quorums, 1);
 }
 
 /**
  * Repeats a run in which a node returned with a shorter log, and makes that node matter. Before its end, as many others
  * are cut off as the cluster can spare, so that each commit needs it. Afterwards it can reach only those.
  */
-export function outvoting(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+export function outvoting(
+  warned: RunWithWarning,
+  electionMs: number,
+  random: Random,
+  quorums?: CutSizes,
+): ScheduledRun {
   const { run, nodes, atUs, node = '' } = warned;
   const earlier = faultsUpTo(run, atUs, atUs + 1);
   const end = earlier.findLast(({ fault }) => hasTrait(fault.kind, 'may-end') && nodesOf(fault).includes(node));
   const rest = random.shuffle(nodes.filter((each) => each !== node));
-  const behind = rest.splice(0, nodes.length - majority(nodes.length));
-  if (!end || behind.length === 0) return chasingLeaders(warned, electionMs, random);
+  const behind = rest.splice(0, nodes.length - (quorums?.commit ?? majority(nodes.length)));
+  if (!end || behind.length === 0) return chasingLeaders(warned, electionMs, random, quorums);
   const untilUs = atUs + drawUs(OUTVOTING.after, electionMs, random);
   const outside = (side: readonly NodeId[]) => nodes.filter((each) => !side.includes(each));
   const around = (side: readonly NodeId[]) => linksBetween(side, outside(side));

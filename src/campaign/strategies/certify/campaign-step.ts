@@ -2,6 +2,7 @@ import { isConcurrentRealTime } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { findWorkload } from '../../../run/catalogue/catalogue.js';
+import { ownDefaultsOf } from '../../../run/plan/defaults.js';
 import { offeredOptions } from '../../../run/plan/offers.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { roundClientsToNodes } from '../../drawing/even-clients.js';
@@ -15,7 +16,7 @@ export function stepFor(place: SystemOnBackend, run: PlannedRun): RequiredRun {
   const { options: given, system, catalogue, backend, traits, nodes, mostFaulty } = place;
   const { workload, repetition = 0, label = labelOf(run, place), alone = false } = run;
   const title = `${workload} × ${label} (${backend}${repetition > 0 ? `, seed ${repetition + 1}` : ''})`;
-  const { concurrency, startTimeoutMs = system.runDefaults?.startTimeoutMs } = given;
+  const { concurrency, startTimeoutMs = ownDefaultsOf(system, given.systemOptions, nodes).startTimeoutMs } = given;
   const isFree = given.drawnLoad?.includes('concurrency');
   // The optional parts of the workload are on. A run that needs the whole machine gets no costly part.
   const offered = offeredOptions(

@@ -98,9 +98,9 @@ export function pacedStep(place: SystemOnBackend, run: ServerRun): RequiredRun {
       ...base,
       ...run.faults(calibration, new Random(base.seed).fork('sequences')),
       rate: chosen.rate ?? (run.isAtHighestRate ? pace.highestRate : Math.min(base.rate, pace.rate)),
-      operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,
-      recoveryMs: chosen.recoveryMs ?? pace.recoveryMs,
-      startTimeoutMs: chosen.startTimeoutMs ?? pace.startTimeoutMs,
+      operationTimeoutMs: chosen.operationTimeoutMs ?? Math.max(base.operationTimeoutMs, pace.operationTimeoutMs),
+      recoveryMs: chosen.recoveryMs ?? Math.max(base.recoveryMs, pace.recoveryMs),
+      startTimeoutMs: chosen.startTimeoutMs ?? Math.max(base.startTimeoutMs ?? 0, pace.startTimeoutMs),
       nodeClients: chosen.nodeClients ?? pace.nodeClients,
     };
     return withSufficientTimeLimit(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);

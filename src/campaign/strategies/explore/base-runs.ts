@@ -1,3 +1,4 @@
+import { declaredElectionMs } from '../../../core/contracts/election-time.js';
 import type { System } from '../../../core/contracts/system.js';
 import { variesOptions } from '../../../core/contracts/system-groups.js';
 import { hash32 } from '../../../core/kernel/hash.js';
@@ -105,7 +106,7 @@ function horizonOf(
 ): number {
   // Estimate the longest election as 1.5 times the measured one, which is a typical election.
   const measuredMs = timing?.electionMs !== undefined && !timing.leaderless ? 1.5 * timing.electionMs : undefined;
-  const electionMs = system.steadiness?.(parsed, nodes)?.electionMs ?? measuredMs;
+  const electionMs = declaredElectionMs(system, parsed, nodes) ?? measuredMs;
   const isTooShort = (timeLimitMs: number) =>
     system.unfit?.(parsed, {
       timeLimitMs,

@@ -1,4 +1,4 @@
-import { majority, type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
 import { type Fault, type FaultKind, linksBetween, USUAL_DAMAGES } from '../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../results/store/schedule.js';
@@ -28,7 +28,8 @@ export const FAULT_MOVES: readonly FaultMove[] = [
     name: 'isolate-pair',
     kind: 'cut',
     stays: true,
-    fault: ({ node, to }, nodes) => (to && majority(nodes.length) > 2 ? cutOff([node, to], nodes) : undefined),
+    // Among three nodes, that would only isolate the third.
+    fault: ({ node, to }, nodes) => (to && nodes.length > 3 ? cutOff([node, to], nodes) : undefined),
   },
   { name: 'crash', kind: 'power', stays: true, fault: ({ node }) => ({ kind: 'power', nodes: [node] }) },
   { name: 'reboot', kind: 'power', stays: false, fault: ({ node }) => ({ kind: 'power', nodes: [node] }) },

@@ -34,6 +34,7 @@ const VIRTUAL = {
    * expire several times.
    */
   runs: 4,
+  elections: 10,
   mostBacklogUs: usFromMs(6 * 3_600_000),
 } as const;
 
@@ -187,7 +188,7 @@ export class LastPhaseChecker {
   }
 
   private get virtualWaitUs(): Micros {
-    return Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
+    return Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs, VIRTUAL.elections * this.run.electionUs);
   }
 
   private readonly mayStillRecover = (nowUs: Micros): boolean => {

@@ -229,6 +229,7 @@ export const DERIVED_FIELDS = [
   'assumedNodes',
   'promisedByzantine',
   'isByzantineOff',
+  'unreadMessages',
   'settingsHash',
   'inheritedPromise',
   'computed',

@@ -2,11 +2,11 @@ import type { NemesisContext } from '../../../core/contracts/nemesis.js';
 import { areGuests } from '../../../core/contracts/node-traits.js';
 import { toleranceOf } from '../../../core/contracts/tolerance.js';
 import { count } from '../../../core/kernel/count.js';
-import { type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
+import { majority, type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../../core/ports/faults.js';
 import { describeFaultyLimit, makesFaulty } from '../../plan/most-faulty.js';
-import type { RunPlan } from '../../plan/plan-run.js';
+import { quorumForFaults, type RunPlan } from '../../plan/plan-run.js';
 
 /**
  * Knows which nodes have been traitors. With the option `mostFaulty` it also counts crashed nodes, and keeps faults from all
@@ -19,11 +19,15 @@ export class FaultyNodes {
   private readonly nodes: readonly NodeId[];
   private readonly most: number | undefined;
   private readonly promised: ReturnType<typeof toleranceOf>;
+  private readonly quorum: number;
   private readonly onlyCopies: boolean;
   /** Whether the run's first traitors are still to come. A crash must not take their places, or they could seldom lead. */
   private isReserved: boolean;
 
-  constructor({ system, systemOptions, options, traits, nemeses }: RunPlan) {
+  constructor(plan: RunPlan) {
+    const { system, systemOptions, options, traits, nemeses } = plan;
+    // A cluster that needs all its nodes still gets faults.
+    this.quorum = Math.min(quorumForFaults(plan), options.nodes - 1);
     this.nodes = nodeIdsOfRun(options);
     this.most = options.mostFaulty;
     this.promised = toleranceOf(system, systemOptions, options.nodes);
@@ -35,13 +39,11 @@ export class FaultyNodes {
 
   /** What a nemesis is told. */
   get known(): Pick<NemesisContext<unknown>, 'tolerated' | 'quorum' | 'faulty' | 'onlyCopies'> {
-    const { faulty, onlyCopies } = this;
+    const { faulty, quorum, onlyCopies } = this;
     const tolerated = this.most ?? this.promised?.traitors;
-    // Hosted nodes keep a majority, and with it the faults of their seeds.
-    const quorum = onlyCopies ? this.promised?.quorum : undefined;
     return {
       ...(tolerated !== undefined && { tolerated }),
-      ...(quorum !== undefined && { quorum }),
+      ...(quorum > majority(this.nodes.length) && { quorum }),
       ...(onlyCopies && { onlyCopies, faulty }),
     };
   }

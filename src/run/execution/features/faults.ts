@@ -1,4 +1,5 @@
 import { hasEnoughUnderFaults } from '../../../checkers/evidence/evidence.js';
+import { majority } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { isFileOperation } from '../../../core/ports/file-operations.js';
 import { awaitsLeaderChange } from '../../checks/run-checkers.js';
@@ -89,6 +90,8 @@ function addNemeses(
     },
     injector,
   );
+  const { steadiness, byzantine, quorum } = liveness.limits;
+  const isPromised = steadiness || byzantine || quorum > majority(plan.options.nodes);
   const scenarios = new ScenarioPlayer(
     {
       ...context,
@@ -99,7 +102,7 @@ function addNemeses(
       startTimeoutMs: plan.options.startTimeoutMs,
       awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
       expectsService: () => liveness.expectsService,
-      quorum: liveness.limits.steadiness || liveness.limits.byzantine ? liveness.limits.quorum : undefined,
+      quorum: isPromised ? quorum : undefined,
       renewKeys: () => run.workload.renewKeys?.(),
       leaders: () => poller.leaders(),
       leaderAmong: (nodes, sinceUs) => poller.leaderAmong(nodes, sinceUs),

@@ -2,6 +2,7 @@ import type { Cluster } from '../../../backends/cluster.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { formatDuration, type Micros, usFromMs } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
+import { ownDefaultsOf } from '../../plan/defaults.js';
 import type { RunPlan } from '../../plan/plan-run.js';
 import { POLL_US } from './command-load.js';
 import { findCommands, SET_UP_ADVICE, settingsOf } from './templates.js';
@@ -25,7 +26,9 @@ export async function untilSetUp(
 ): Promise<void> {
   const { clock } = cluster;
   if (settingsOf(system).setUpEvent === false) return;
-  const isGiven = ![undefined, system.runDefaults?.startTimeoutMs].includes(options.startTimeoutMs);
+  const isGiven = ![undefined, ownDefaultsOf(system, options.systemOptions, options.nodes).startTimeoutMs].includes(
+    options.startTimeoutMs,
+  );
   const limitUs = usFromMs(Math.max(options.startTimeoutMs ?? 0, isGiven ? 0 : LIMIT_MS));
   const untilUs = clock.nowUs() + limitUs;
   const comesBy = async (endUs: Micros): Promise<boolean> => {
