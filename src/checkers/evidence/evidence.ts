@@ -3,6 +3,7 @@ import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { ENDED_AS_JOB, START_WARNING } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { majority } from '../../core/kernel/ids.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -10,6 +11,7 @@ import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { ByzantineEffects } from './byzantine-effects.js';
 import { GracefulStopCounter } from './graceful-stops.js';
+import { strikesLeader } from './leader-changes.js';
 import { isHealOfUnfiredFault, RunCounts } from './run-counts.js';
 import { type ServiceNeeds, SuccessUnderFaults } from './under-faults.js';
 
@@ -75,7 +77,7 @@ export interface EvidenceOptions {
   readonly mayStayDown?: boolean | undefined;
   /** The machines that are no nodes. Default: none. */
   readonly companions?: readonly MachineId[];
-  /** Whether the nemeses should cause at least one leader change. */
+  /** Whether the nemeses should cause at least one leader change, if any of their faults strikes the leader. */
   readonly expectLeaderChange: boolean;
   /** The system's terms for a leader and a leader change. Default: Raft's. */
   readonly words?: NodeWords | undefined;
@@ -193,6 +195,9 @@ class EvidenceChecker implements Checker {
     const found = reasons.length > 0 ? `Inconclusive: ${reasons.join('; ')}.` : `Evidence: ${enough}.`;
     const untested = [
       ...(load?.warnings ?? (reasons.length > 0 ? [] : this.hardlyServed())),
+      ...(reasons.length === 0 && this.options.expectLeaderChange && this.sparedLeader()
+        ? [`Not tested: a ${this.words.change} (no fault struck the ${this.words.leader}).`]
+        : []),
       ...this.untested(),
       ...this.ofTraitors(),
       ...this.missed(),
@@ -301,6 +306,17 @@ class EvidenceChecker implements Checker {
     return { wanted, minOk, wereBusy };
   }
 
+  /** Whether the run's only leader was struck by no fault, and so had no reason to go. */
+  private sparedLeader(): boolean {
+    const { leaders, traitors } = this.counts;
+    const { leader, changes } = leaders;
+    const { nodes = 3, quorum = majority(nodes) } = this.options;
+    if (leader === undefined || changes > 0) return false;
+    return !traitors.timeline.spans.some(
+      ({ fault, inject }) => inject.probe.confirmed && strikesLeader(fault, leader, quorum),
+    );
+  }
+
   /** What is missing, and not by chance. */
   private lastingLack(): string | undefined {
     const { ok, fail, info, leaders } = this.counts;
@@ -358,10 +374,7 @@ class EvidenceChecker implements Checker {
         `${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was active${okAfterOutages > 0 ? ' or after an outage' : ''}, but at least ${LEAST_DURING_FAULTS} are needed`,
       );
     }
-    // The run is unknown if an expected leader change is missing. Skip this if no fault was injected: that is already
-    // reported above.
-    const hadNoFault = nemeses.length > 0 && idle.length === nemeses.length;
-    if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
+    if (expectLeaderChange && leaders.changes === 0 && !this.sparedLeader()) {
       const again = leaders.hasTerms ? '' : ', which does not show when the same node is elected again';
       reasons.push(
         leaders.known

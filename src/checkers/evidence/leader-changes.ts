@@ -1,5 +1,8 @@
 import type { Phase, StatusEvent } from '../../core/history/events.js';
 import { reportsLeading } from '../../core/history/leaders.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, nodesOf } from '../../core/ports/faults.js';
 
 /**
  * Counts leader changes from the status that nodes report. A new term with a leader is a change even if the same node
@@ -7,7 +10,8 @@ import { reportsLeading } from '../../core/history/leaders.js';
  */
 export class LeaderChangeCounter {
   changes = 0;
-  private leader: string | undefined;
+  /** The latest leader. */
+  leader: string | undefined;
   private term = -1;
   /** Nodes whose latest status says that they are the leader. */
   private readonly leading = new Set<string>();
@@ -38,4 +42,15 @@ export class LeaderChangeCounter {
     this.leader = leader;
     this.term = term;
   }
+}
+
+/**
+ * Whether the fault takes this leader away from its followers, or asks it to hand over.
+ *
+ * @param quorum how many nodes can go on without it
+ */
+export function strikesLeader(fault: Fault, leader: NodeId, quorum: number): boolean {
+  if (fault.kind === 'transfer-leadership') return true;
+  if (fault.kind === 'cut') return fault.links.filter(({ from }) => from === leader).length >= quorum;
+  return hasTrait(fault.kind, 'takes-away') && nodesOf(fault).includes(leader);
 }

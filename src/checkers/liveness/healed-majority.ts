@@ -243,7 +243,9 @@ export class HealedMajorityChecker implements ProgressRule {
     if (service === undefined) return undefined;
     const said = `${enumerated(quorum)} served no ${service} for ${formatDuration(nowUs - period.fromUs)}`;
     const title = `${said}, although they were healed and connected`;
-    return anomalyOf('stuck-majority', title, said, quorum, period, nowUs);
+    const anomaly = anomalyOf('stuck-majority', title, said, quorum, period, nowUs);
+    const members = this.health.members.describe(quorum, this.options.cluster.nodes, nowUs);
+    return { ...anomaly, story: [...anomaly.story, ...members] };
   }
 
   private laggard(period: Period, nowUs: Micros): Anomaly | undefined {

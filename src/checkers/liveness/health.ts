@@ -7,6 +7,7 @@ import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { affectsOnlyNodes, nodesOf } from '../../core/ports/faults.js';
+import { MemberViews } from './member-views.js';
 import { TcpBackoffTracker } from './tcp-waits.js';
 
 /**
@@ -32,6 +33,7 @@ export function isRestartNemesis(nemesis: string): boolean {
  */
 export class HealthTracker {
   readonly timeline = new Timeline();
+  readonly members = new MemberViews(this.timeline);
   /** The removals whose heal failed to add the nodes back. */
   private readonly abandoned: FaultEvent[] = [];
   /**
@@ -78,6 +80,7 @@ export class HealthTracker {
   observe(event: RunEvent | MachineLagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'phase' && event.phase === 'heal') this.loadEndUs = event.timeUs;
+    else if (event.kind === 'status') this.members.observe(event);
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash' && !isNonFatalReport(event)) this.crashed.add(event.node);
     else if (event.kind === 'note' && event.excuse === 'stalled-disk' && event.crash && !event.crash.hasSurvived)

@@ -1,6 +1,6 @@
 import { allMarked, type CheckResult, notChecked, notJudged } from '../../core/contracts/checker.js';
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
-import type { System } from '../../core/contracts/system.js';
+import { promiseOf, type System } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import { enumerated } from '../../core/kernel/count.js';
@@ -10,6 +10,7 @@ import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY_CHECK, Availability } from './availability.js';
 import { CATCH_UP_CHECK, CatchUpChecker, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
 import { ClientErrorTracker } from './client-errors.js';
+import { FarBehindChecker } from './far-behind.js';
 import { HEALED_MAJORITY_CHECK, HealedMajorityChecker } from './healed-majority.js';
 import { HealthTracker } from './health.js';
 import { LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
@@ -59,6 +60,8 @@ export interface LivenessOptions {
 /** How many election times a node may stay at one commit index, unless its system declares `catchUpMs`. */
 const CATCH_UP_ELECTIONS = 10;
 
+const NEVER_WAITED = 'the run never reached the phase in which Assay waits for nodes to catch up while updates succeed';
+
 /** The checks that can find a violation during the load. */
 const LOAD_CHECKS: readonly string[] = ['steady-service', HEALED_MAJORITY_CHECK, CATCH_UP_CHECK, MEMBERSHIP_CHECK];
 
@@ -90,6 +93,8 @@ export class LivenessChecks {
    * phase.
    */
   private readonly lateCatchUp: CatchUpChecker | undefined;
+  /** Undefined if the nodes report no status. */
+  private readonly farBehind: FarBehindChecker | undefined;
   private readonly refusedChanges: RefusedMemberChanges | undefined;
   private readonly leaderships: LeaderTracker;
   private readonly members = new MembershipEvidence();
@@ -138,6 +143,18 @@ export class LivenessChecks {
     const isPromised = trustsStatus && catchUpMs !== undefined;
     this.catchUp = isPromised && virtualTime ? catchUp : undefined;
     this.lateCatchUp = (virtualTime ? !isPromised && options.reportsLeader : isPromised) ? catchUp : undefined;
+    // Each node may count for itself if the nodes have no common log.
+    const hasOneLog = !steadiness?.sharded && promiseOf(system, systemOptions) !== 'eventual';
+    this.farBehind = trustsStatus
+      ? new FarBehindChecker(health, {
+          nodes,
+          witnesses: (system.peerMessages?.(systemOptions) ?? system.unreadMessages?.(systemOptions))?.witnesses ?? [],
+          patienceUs: usFromMs(underLoadMs),
+          electionUs,
+          comparesCommits: () => !isPromised && hasOneLog && !options.status.reportsCounter(),
+          isExcused: () => this.isExcused,
+        })
+      : undefined;
 
     const limitMs = virtualTime && options.changesMembers ? membershipChangeMs : undefined;
     this.membership =
@@ -174,6 +191,7 @@ export class LivenessChecks {
     this.clientErrors.observe(event);
     this.standstill?.observe(event);
     this.lateCatchUp?.observe(event);
+    this.farBehind?.observe(event);
   }
 
   observeLater(event: LivenessEvent): void {
@@ -248,7 +266,7 @@ export class LivenessChecks {
       const kept = [...ofHistory, ...lags].map((check) => this.keepingConfirmed(check));
       return withoutLastPhase(kept, 'the run was cut off before its end');
     }
-    const judged = [...ofHistory, ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
+    const judged = [...this.withFarBehind([...ofHistory, ...this.lateCatchUpResult()]), ...this.unjudgedMajority()];
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
     // Move the added checks next to the other liveness checks.
     all.splice(
@@ -331,6 +349,7 @@ export class LivenessChecks {
         knowsOperations: !options.hasUsersWorkload,
         hasRecovered: availability.conclude().verdict === 'valid' && availability.excuse === undefined,
         excuse: health.whyUnhealthy ?? (lasting && `${lasting.fault.kind} was never healed`) ?? availability.excuse,
+        farBehind: this.farBehind,
         catchUp: rule && (rule === this.catchUp || rule.applies) ? { rule, waited: rule === this.catchUp } : undefined,
       },
       startUs,
@@ -348,6 +367,16 @@ export class LivenessChecks {
     return { ...check, anomalies };
   }
 
+  /** Completes the result of `catch-up` by {@link farBehind}, or adds it. */
+  private withFarBehind(checks: readonly CheckResult[]): readonly CheckResult[] {
+    const { lastPhase, farBehind } = this;
+    const other = checks.find(({ checker }) => checker === CATCH_UP_CHECK);
+    const hasWaited = lastPhase?.settled && !lastPhase.convergence.pending() && !lastPhase.convergence.failure;
+    const result = farBehind?.complete(other, hasWaited ? undefined : (lastPhase?.run.excuse ?? NEVER_WAITED));
+    if (!result) return checks;
+    return other ? checks.map((check) => (check === other ? result : check)) : [...checks, result];
+  }
+
   private unjudgedMajority(): CheckResult[] {
     if (!this.options.healsMajorityFirst || this.healedMajority) return [];
     const why =
@@ -360,7 +389,7 @@ export class LivenessChecks {
     const { lateCatchUp: rule, lastPhase } = this;
     if (!rule?.applies) return [];
     const result = rule.conclude();
-    const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND_RULE;
+    const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND_RULE && !this.farBehind?.violation;
     // If a traitor stays, the result itself says why it is not judged.
     if (isProven || (result.verdict === 'valid' && (lastPhase?.settled || this.health.isBetrayed))) return [result];
     const [lag] = rule.foundUnderLoad();
@@ -369,8 +398,7 @@ export class LivenessChecks {
       const summary = `Suspicious: ${lag.title}. Declare \`catchUpMs\` in the adapter to make this a violation.`;
       return [{ ...result, verdict: 'valid', caveat: 'warning', summary, ...allMarked(result, 'no-promise') }];
     }
-    const why = 'the run never reached the phase in which Assay waits for nodes to catch up while updates succeed';
-    return [{ ...result, ...notChecked(why), ...allMarked(result, 'no-promise') }];
+    return [{ ...result, ...notChecked(NEVER_WAITED), ...allMarked(result, 'no-promise') }];
   }
 
   /**

@@ -560,6 +560,7 @@ class SteadyServiceChecker implements ProgressRule {
       story: [
         this.calmSince(period),
         `${showTime(fromUs)}: one of them refused a client, and none of them said that it was ${leader}.`,
+        ...this.membersAt(period, timeUs),
         `${showTime(timeUs)}: after ${formatDuration(timeUs - fromUs)}, that was still so. The limit is ${formatDuration(limitUs)}.`,
       ],
       operations: [],
@@ -596,6 +597,7 @@ class SteadyServiceChecker implements ProgressRule {
       story: [
         this.calmSince(period),
         `${showTime(sinceUs)}: a client invoked the first ${service} that was not served.`,
+        ...this.membersAt(period, sinceUs + outageUs),
         `${showTime(untilUs)}: after ${formatDuration(waitUs)}, still no ${service} had succeeded. The limit is ${formatDuration(outageUs)}.`,
       ],
       operations: [],
@@ -668,6 +670,10 @@ class SteadyServiceChecker implements ProgressRule {
   /** On a real machine, records how much lost time would excuse the leader changes: one tolerated stall for each. */
   private stallsFor({ fromUs, changes }: CalmPeriod, toUs: Micros): Pick<Anomaly, 'late'> {
     return this.machine ? { late: { fromUs, toUs, byUs: changes.length * this.toleratedStallUs } } : {};
+  }
+
+  private membersAt({ quorum }: CalmPeriod, atUs: Micros): string[] {
+    return this.health.members.describe(quorum, this.rule.nodes, atUs);
   }
 
   private calmSince({ fromUs, quorum }: CalmPeriod): string {

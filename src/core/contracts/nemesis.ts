@@ -141,7 +141,10 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    * system does not support that stage, the run is refused before it begins.
    */
   staysAt?(options: z.output<Schema>): ChangeStage | undefined;
-  /** Whether a long enough run should see at least one leader change. If it sees none, its verdict is `unknown`. */
+  /**
+   * Whether a long enough run should see at least one leader change. If a fault strikes the leader and it sees none,
+   * its verdict is `unknown`.
+   */
   readonly disturbsLeader: boolean;
   /**
    * Whether the last round stays until the end of the run, when all other faults are healed. Return true for faults

@@ -5,6 +5,7 @@ import { hasRun } from '../store/function-coverage.js';
 
 const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
 const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
+const OF_VOTES = /\b(terms?|vot(es?|ed)|ballots?|epochs?|meta\w*|hard ?state|lock|pid)\b/;
 const TEMPORARY = /\.te?mp(\/|$)/;
 const INSTALLS = /\b(install|handle) (full )?snapshot$/;
 const MAKES_OR_SENDS = /\b(take|create|make|build|save|write|persist|send)( \w+)? snapshot\b/;
@@ -48,11 +49,18 @@ export function describeLimits({
       : !reached(/snapshot/i) &&
         !hasSnapshotCodeRun &&
         hasLog &&
-        !namesAny(changes, OF_SNAPSHOT) &&
-        'no snapshot being taken (no running node created a file that is named like one)',
+        !changes.some(mayBeOfSnapshot) &&
+        'no snapshot being taken (no running node dropped a part of its log, or created a file that could be one)',
   ].filter(Boolean);
   if (gaps.length === 0) return undefined;
   return `The simulator saw ${gaps.join(', and ')}. To test that code, give the nodes smaller limits, such as the size of a log file or the entries kept after a snapshot.`;
+}
+
+/** A snapshot may have any name, and a node that removes or replaces a log file has most likely taken one. */
+function mayBeOfSnapshot(operation: FileOperation): boolean {
+  const isNamed = (pattern: RegExp): boolean => namesAny([operation], pattern);
+  if (isNamed(OF_SNAPSHOT)) return true;
+  return isNamed(OF_LOG) ? ['remove', 'rename'].includes(operation.step) : !isNamed(OF_VOTES);
 }
 
 /** Looks at each file and its own folder. */

@@ -4,12 +4,13 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import { readOrUpdateOf } from '../availability.js';
 import type { CatchUpChecker } from '../catch-up.js';
+import type { FarBehindChecker } from '../far-behind.js';
 import type { HealthTracker } from '../health.js';
 import type { AbsentNodes, NodesReturnGoal } from './absent-nodes.js';
 import { Convergence } from './convergence.js';
 import { IdleRequestChecker, type IdleRequestOptions } from './idle-requests.js';
 import type { MembershipEvidence } from './members.js';
-import { catchUpGoal, lateCatchUpGoal, rejoinGoal } from './node-goals.js';
+import { catchUpGoal, farBehindGoal, lateCatchUpGoal, rejoinGoal } from './node-goals.js';
 import type { ConvergenceGoal } from './pending.js';
 import {
   anyUpdateGoal,
@@ -42,7 +43,12 @@ const VIRTUAL = {
  * The limit of the whole search for convergence, in the longest waits for one goal and in elections. Each goal has its
  * own time, and a node that catches up gets more with each step, so without it the phase could go on for days.
  */
-const WHOLE = { waits: 2, elections: 50 } as const;
+const WHOLE = {
+  waits: 2,
+  elections: 50,
+  /** The share of it for which Assay waits for a node that may be far behind. */
+  farBehind: 0.75,
+} as const;
 
 /** The longest wait in real time, even if the machine stays overloaded. */
 const MOST_REAL_US = usFromMs(60_000);
@@ -84,6 +90,8 @@ export interface RunSoFar
   readonly excuse: string | undefined;
   /** `waited` is true if the run already waited for the nodes to catch up before this phase. */
   readonly catchUp: { readonly rule: CatchUpChecker; readonly waited: boolean } | undefined;
+  /** Undefined if the nodes report no status. */
+  readonly farBehind?: FarBehindChecker | undefined;
 }
 
 /** Judges the last phase of a run: the faults are healed, the load has ended, and the cluster must converge. */
@@ -101,11 +109,13 @@ export class LastPhaseChecker {
   /** Whether an operation had an unknown outcome, as on a node that is overloaded. */
   hadTimeouts = false;
   end: Extract<QuiescenceEvent, { kind: 'rested' }> | undefined;
+  private nowUs: Micros;
 
   constructor(
     readonly run: RunSoFar,
     readonly startUs: Micros,
   ) {
+    this.nowUs = startUs;
     this.statuses = new LatestStatuses(run.nodes);
     this.loneRequests = new IdleRequestChecker(this.statuses, run);
     this.comeback = run.absentNodes?.goal(this.statuses, startUs);
@@ -129,9 +139,14 @@ export class LastPhaseChecker {
   }
 
   observe(event: QuiescenceEvent): void {
-    this.run.standstill?.observe(event);
-    if (event.kind === 'statuses') this.statuses.update(event.changed);
-    else if (event.kind === 'rested') this.end = event;
+    const { standstill, farBehind } = this.run;
+    this.nowUs = event.timeUs;
+    standstill?.observe(event);
+    if (event.kind === 'asked' && event.answer.type === 'ok') farBehind?.countOperation();
+    if (event.kind === 'statuses') {
+      this.statuses.update(event.changed);
+      if (farBehind && this.settled) this.statuses.tell(farBehind, event.timeUs);
+    } else if (event.kind === 'rested') this.end = event;
     else if (event.kind === 'asked') {
       const { answer, operation, sinceUs } = event;
       this.hadTimeouts ||= answer.type === 'info';
@@ -143,8 +158,9 @@ export class LastPhaseChecker {
   }
 
   private goals(): ConvergenceGoal[] {
-    const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, electionUs } = this.run;
-    const { settled, statuses, patience, mayStillRecover } = this;
+    const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, farBehind, electionUs } = this.run;
+    const { settled, statuses, patience, mayStillRecover, startUs } = this;
+    const farUs = (): Micros => startUs + WHOLE.farBehind * (this.deadlineUs - startUs);
     // Repeat the unserved operations only in the simulator: a real server may rightly refuse a duplicate, such as a row
     // whose key already exists.
     const repeats = virtualTime && (knowsOperations || !hasRecovered);
@@ -158,6 +174,7 @@ export class LastPhaseChecker {
       ...(settled && catchUp && !catchUp.waited ? [catchUpGoal(catchUp.rule, statuses)] : []),
       // The first includes the second.
       ...[settled ?? this.comeback ?? []].flat(),
+      ...(settled && farBehind ? [farBehindGoal(farBehind, () => this.nowUs, farUs)] : []),
     ];
   }
 

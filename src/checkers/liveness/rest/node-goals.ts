@@ -2,6 +2,8 @@ import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../../../core/kernel/units.js';
 import type { CatchUpChecker } from '../catch-up.js';
+import { FAR, type FarBehindChecker } from '../far-behind.js';
+import { LEFT_BEHIND_RULE } from '../lag-under-load.js';
 import type { ConvergenceGoal } from './pending.js';
 import { type IsOverdue, STUCK_RULE } from './service-goals.js';
 import type { LatestStatuses } from './statuses.js';
@@ -58,8 +60,50 @@ export function catchUpGoal(catchUp: CatchUpChecker, statuses: LatestStatuses): 
       const said = catchUp.conclude().anomalies.find((each) => !catchUp.foundUnderLoad().includes(each))?.title;
       return said === undefined
         ? undefined
-        : { rule: 'left-behind', said, weight: updates > 0 ? 'invalid' : 'warning' };
+        : { rule: LEFT_BEHIND_RULE, said, weight: updates > 0 ? 'invalid' : 'warning' };
     },
+  };
+}
+
+/** How many polls a lagging node gets before any update is sent. */
+const QUIET_POLLS = 4;
+
+/** An index that has not risen after this many operations does not count them. */
+const OPERATIONS_FOR_A_RISE = 300;
+
+/**
+ * The goal that no node stands still while the others go far ahead. As long as one is behind, operations follow each
+ * other without a pause, so that a node which waits for the next checkpoint gets it.
+ *
+ * @param nowUs the time of the phase's latest event
+ */
+export function farBehindGoal(checker: FarBehindChecker, nowUs: () => Micros, untilUs: () => Micros): ConvergenceGoal {
+  let polls = 0;
+  let polledUs: Micros = 0;
+  let asked = 0;
+  let rises: number | undefined;
+  let isOver = false;
+  return {
+    observe({ kind, timeUs }) {
+      rises ??= checker.rises;
+      if (kind === 'asked') asked++;
+      if (kind !== 'statuses') return;
+      polls++;
+      polledUs = timeUs;
+      isOver = timeUs >= untilUs() || (asked >= OPERATIONS_FOR_A_RISE && checker.rises === rises);
+      if (isOver) checker.giveUp(timeUs);
+    },
+    pending() {
+      // Only a poll renews what is known, and an operation may take long.
+      const awaited = isOver ? [] : checker.awaited(polls > 0 ? polledUs : nowUs());
+      if (awaited.length === 0) return undefined;
+      if (polls < QUIET_POLLS) return { kind: 'statuses', pauseUs: POLL_US / QUIET_POLLS };
+      // Reads need not advance the index.
+      const isFar = asked >= 4 * FAR.operations || awaited.every(({ distance }) => distance >= FAR.operations);
+      if (isFar) return { kind: 'statuses', pauseUs: POLL_US, nudges: true };
+      return nowUs() < polledUs + POLL_US ? { kind: 'update' } : { kind: 'statuses', pauseUs: 0 };
+    },
+    lack: () => checker.violation && { rule: LEFT_BEHIND_RULE, weight: 'invalid', said: checker.violation.title },
   };
 }
 

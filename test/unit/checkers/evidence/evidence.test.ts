@@ -69,6 +69,19 @@ it('the verdict names a nemesis without faults, a missing leader change and a ru
   );
 });
 
+it('no leader change is demanded of faults that strike only followers', async () => {
+  const cut = (from: string, ...peers: string[]) =>
+    ({ ...kill(20, 1, 'inject'), fault: { kind: 'cut', links: peers.map((to) => ({ from, to })) } }) as RunEvent;
+  const underN2 = (fault: RunEvent) =>
+    judge(phase(0, 'setup'), leads(5, 'n2', 1), phase(10, 'load'), fault, ...work(30));
+  for (const fault of [kill(20, 1, 'inject'), cut('n1', 'n2', 'n3'), cut('n2', 'n1')])
+    expect(await underN2(fault)).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringContaining('Not tested: a leader change (no fault struck the leader).'),
+    });
+  expect((await underN2(cut('n2', 'n1', 'n3'))).verdict).toBe('unknown');
+});
+
 it('the verdict explains that a status without terms hides a re-election', async () => {
   const withoutTerm = { ...leads(5, 'n1', 1), status: { up: true, role: 'leader' } } as RunEvent;
   const rest = [kill(20, 1, 'inject'), ...work(30)];

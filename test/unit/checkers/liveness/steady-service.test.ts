@@ -429,3 +429,34 @@ it.each<[string, string, string, boolean]>([
     expect(result.verdict).toBe(verdict);
   },
 );
+
+describe('the story of an outage just after a promotion', () => {
+  const learner: Fault = { kind: 'remove-member', nodes: ['n3'], wipe: false, staysAt: 'learner' };
+  const outage = [
+    ...RUN,
+    fault(200, 300, 'inject', learner),
+    fault(700, 800, 'heal', learner),
+    fault(900, 1000, 'inject', { kind: 'kill', nodes: ['n1'] }, 2),
+    invoke(1100, 2, 'write'),
+    ...served(9000, 10_000),
+  ];
+  const storyOf = async (...more: RunEvent[]) => (await judge(...outage, ...more)).anomalies[0]?.story.join(' ');
+  const reports = (atMs: number, node: string, voters: string[], learners: string[] = []): RunEvent => ({
+    ...{ kind: 'status', timeUs: 1000 * atMs, node },
+    status: { up: true, members: { voters, learners, asOfIndex: 1 } },
+  });
+
+  it('names the members that each node reported then', async () => {
+    expect(
+      await storyOf(reports(1200, 'n2', NODES), reports(1200, 'n3', ['n1', 'n2'], ['n3']), reports(8900, 'n3', NODES)),
+    ).toContain(
+      'the nodes disagreed on the members: n2 reported the voters n1, n2 and n3; n3 reported the voters n1 and n2, with the learner n3.',
+    );
+  });
+
+  it('names the members before and after the change, if the nodes report none', async () => {
+    expect(await storyOf()).toContain(
+      'At 0.800 s, n3 had been added as a voter, which changed the voters from n1 and n2 to n1, n2 and n3.',
+    );
+  });
+});

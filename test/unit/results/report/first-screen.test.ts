@@ -322,6 +322,15 @@ it('no snapshot is said to be missing beside the coverage of code that takes one
   expect(limitsIf('calm')).not.toContain('no snapshot');
 });
 
+it('no snapshot is said to be missing if a file of any name could be one, or a part of the log was dropped', () => {
+  const limitsAfter = (...names: string[]) =>
+    describeLimits({
+      fileOperations: Object.fromEntries(['create:/wal-#', ...names].map((name) => [name, { seen: 1, crashes: 0 }])),
+    });
+  expect(limitsAfter('rename:/voted-for')).toContain('no snapshot');
+  expect([limitsAfter('rename:/image'), limitsAfter('remove:/wal-#')]).toEqual([undefined, undefined]);
+});
+
 it('a restart from a snapshot is not taken for its installation', () => {
   const limitsAfter = (name: string) =>
     describeLimits({
