@@ -49,18 +49,20 @@ export function describeLimits({
       : !reached(/snapshot/i) &&
         !hasSnapshotCodeRun &&
         hasLog &&
-        !changes.some(mayBeOfSnapshot) &&
+        !namesAny(changes, OF_SNAPSHOT) &&
+        !ofLastingFiles.some(mayBeOfSnapshot) &&
         'no snapshot being taken (no running node dropped a part of its log, or created a file that could be one)',
   ].filter(Boolean);
   if (gaps.length === 0) return undefined;
   return `The simulator saw ${gaps.join(', and ')}. To test that code, give the nodes smaller limits, such as the size of a log file or the entries kept after a snapshot.`;
 }
 
-/** A snapshot may have any name, and a node that removes or replaces a log file has most likely taken one. */
+/** A snapshot may have any name, and a node that removes a log file, or replaces its only one, has most likely taken one. */
 function mayBeOfSnapshot(operation: FileOperation): boolean {
-  const isNamed = (pattern: RegExp): boolean => namesAny([operation], pattern);
-  if (isNamed(OF_SNAPSHOT)) return true;
-  return isNamed(OF_LOG) ? ['remove', 'rename'].includes(operation.step) : !isNamed(OF_VOTES);
+  const { step, file } = operation;
+  if (!namesAny([operation], OF_LOG)) return !namesAny([operation], OF_VOTES);
+  // The names of segments have numbers, and a new one may get its name by a rename.
+  return step === 'remove' || (step === 'rename' && !file.includes('#'));
 }
 
 /** Looks at each file and its own folder. */
