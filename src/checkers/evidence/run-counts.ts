@@ -48,6 +48,11 @@ export class RunCounts {
     private readonly quorum = majority(nodes),
   ) {}
 
+  /** Whether operations without a fault now count as {@link okAfterOutages}. */
+  get hadOutage(): boolean {
+    return this.outages.size > 0;
+  }
+
   /** Whether a correct cluster may serve nobody under this fault, because it leaves no quorum or has no node to spare. */
   private stopsService(fault: Fault): boolean {
     const { nodes } = this;

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../backends/cluster.js';
+import { hasEnoughUnderFaults } from '../../checkers/evidence/evidence.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -16,6 +17,12 @@ import { maySkipDraws } from './features/fault-load.js';
 import { addLoadFeatures, type EarlyFeatures } from './features/features.js';
 
 const POLL_US = usFromMs(50);
+
+/** A recovery that takes longer has included a slow election. */
+const SLOW_RECOVERY_US = usFromMs(2000);
+
+/** By this long after the service has resumed, the polls have shown any new leader. */
+const LEADER_SEEN_US = usFromMs(1000);
 
 /**
  * Limits how far {@link RunPhases.leaveAlone} extends a wait to make up for a slow machine: to `times` its length, or
@@ -99,6 +106,12 @@ export class RunPhases implements PhaseDriver {
     // Remember the result now: `isDone` can become false again, for example when the workload issues its first read.
     const hasRecovered = recovery.isDone;
     if (isStuck && !hasRecovered) return run.cutOff.end('standstill');
+    // A slow election may take the rest of the load, whose operations were to show what has survived the outage.
+    const wasSlow = hasRecovered && !isStuck && clock.nowUs() > period.fromUs + SLOW_RECOVERY_US;
+    const goesOn = wasSlow && !schedule && !plan.options.lean && run.counts.hadOutage;
+    const polledUs = clock.nowUs() + LEADER_SEEN_US;
+    while (goesOn && !hasEnoughUnderFaults(run.counts, clock.nowUs() < polledUs) && clock.nowUs() < recoveryDeadlineUs)
+      await sleep(clock, POLL_US);
     await (nodeClientsEnded ? Promise.all([load.stop(), nodeClientsEnded]) : load.stop());
     // Let the replicas converge before the final reads.
     if (allowsStaleReads(plan)) await this.leaveAlone(usFromMs(recoveryMs));

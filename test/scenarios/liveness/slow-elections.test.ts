@@ -12,7 +12,7 @@ it('a cluster with slow elections recovers within the default limits', async () 
     { ...raft, unfit: () => undefined },
     { systemOptions: SLOW, nemeses, timeLimitMs: 12_000, rate: 5 },
   );
-  expect(record.checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+  expect(record.checks.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
   expect(record.checks.find(({ checker }) => checker === 'availability')?.facts.recoveryMs).toBeGreaterThan(15_000);
 });
 
