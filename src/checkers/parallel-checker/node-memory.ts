@@ -1,6 +1,6 @@
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { getHeapStatistics } from 'node:v8';
 import { resourceLimits } from 'node:worker_threads';
+import { collectGarbage } from '../../core/modules/v8-flags.js';
 import { type HostMemory, hostMemory, useHostMemory } from '../linearizability-checker/budget/host-memory.js';
 
 const MEBIBYTE = 2 ** 20;
@@ -10,8 +10,6 @@ const YOUNG_MEBIBYTES = 48;
 const FULL = 0.75;
 /** Heap usage at which a garbage collection is forced. The margin above {@link FULL} keeps forced collections rare. */
 const COLLECT = 0.8;
-
-let collect: (() => void) | undefined;
 
 /**
  * Lets the checkers of this thread see how full Node's heap is, so that they can stop in time: an exhausted heap kills
@@ -25,9 +23,7 @@ export function watchNodeMemory(): HostMemory {
     isFull() {
       if (usedBytes() < COLLECT * limitBytes) return false;
       // Collect before deciding: most of the heap may be garbage, for example from the previous check.
-      if (collect === undefined) setFlagsFromString('--expose-gc');
-      collect ??= runInNewContext('gc') as () => void;
-      collect();
+      collectGarbage();
       return usedBytes() >= FULL * limitBytes;
     },
   });

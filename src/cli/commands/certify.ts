@@ -1,6 +1,5 @@
 import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
-import { limitV8Optimizer } from '../../backends/limit-v8-optimizer.js';
 import { certify, resumeCampaign } from '../../campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../campaign/strategies/certify/options.js';
 import { backendForVariedRuns, PROFILES, type ProfileName } from '../../campaign/strategies/certify/profiles.js';
@@ -8,6 +7,7 @@ import { nodeTraitsOf, usualBackendsOf } from '../../core/contracts/node-traits.
 import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { limitV8Optimizer } from '../../core/modules/v8-flags.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import {
   type CampaignRecord,

@@ -1,10 +1,10 @@
 import { constants } from 'node:os';
 import { isMainThread } from 'node:worker_threads';
-import { limitV8Optimizer } from '../../backends/limit-v8-optimizer.js';
 import type { Caller } from '../../core/history/events.js';
 import { invariant } from '../../core/kernel/errors.js';
 import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { limitV8Optimizer } from '../../core/modules/v8-flags.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
 import { hostAccess, queryHost, withOriginalPaths } from '../archive/host.js';
 import { reportFileUse } from '../archive/launches.js';
