@@ -5,7 +5,7 @@ import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import type { RunEnvironment } from '../run/context/environment.js';
 import { executeRun } from '../run/execution/execute-run.js';
-import { longerRun } from '../run/plan/longer-run.js';
+import { nextRun } from '../run/plan/next-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
@@ -21,20 +21,23 @@ export async function runAndPrint(options: RunOptions, environment: Stored, sess
   return record;
 }
 
-/** Like {@link runAndPrint}, but a run that only lacks evidence is followed by a longer one. The last gives the verdict. */
+/** Like {@link runAndPrint}, but a run that is unknown by bad luck is followed by another. The last gives the verdict. */
 export async function runUntilConclusive(
   options: RunOptions,
   environment: Stored,
   session: Session,
-  shorter?: RunRecord,
+  earlier: readonly RunRecord[] = [],
 ): Promise<RunRecord> {
   const record = await runWithProgress(options, environment, session);
-  const longer = longerRun(options, record, shorter);
-  if (longer) {
-    const time = formatDuration(usFromMs(longer.timeLimitMs));
-    session.note(`Run ${record.id} found no violation, but tested too little. ${unknownReasonOf(record)?.summary}`);
-    session.note(`Running again with a time limit of ${time}.`);
-    return runUntilConclusive(longer, environment, session, record);
+  const next = nextRun(options, record, earlier);
+  if (next) {
+    const why = unknownReasonOf(record);
+    const lack = why?.reason === 'thin-evidence' ? 'tested too little' : 'is inconclusive';
+    session.note(`Run ${record.id} found no violation, but ${lack}. ${why?.summary}`);
+    const time = formatDuration(usFromMs(next.timeLimitMs));
+    const pace = next.rate < options.rate ? `, at ${count(next.rate, 'operation')} a second` : '';
+    session.note(next === options ? 'Running again.' : `Running again with a time limit of ${time}${pace}.`);
+    return runUntilConclusive(next, environment, session, [...earlier, record]);
   }
   printVerdict(record, environment, session);
   return record;

@@ -20,6 +20,9 @@ export const EVIDENCE_CHECK = 'evidence';
 /** A key of its facts: what is wrong with the test, if a longer run would lack evidence too. */
 export const NEEDS_MORE_THAN_TIME_FACT = 'longerRunWouldLack';
 
+/** A value of that fact. */
+export const CLIENTS_THAT_KEEP_UP = 'clients that keep up with the rate';
+
 /**
  * The nemesis name for a restart by the harness itself. If a node does not come back while other faults are in force,
  * the harness kills it and starts it again without them.
@@ -323,7 +326,7 @@ class EvidenceChecker implements Checker {
     const { minOk, wereBusy } = this.demand();
     if (this.options.load) return this.options.load.lastingLack;
     if (ok === 0 && fail + info > 0) return 'a successful operation';
-    if (ok < minOk && wereBusy) return 'clients that keep up with the rate';
+    if (ok < minOk && wereBusy) return CLIENTS_THAT_KEEP_UP;
     return this.options.expectLeaderChange && !leaders.known ? `a reported ${this.words.leader}` : undefined;
   }
 

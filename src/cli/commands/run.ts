@@ -97,7 +97,7 @@ export function addRunCommand(program: Command, session: Session): void {
       'play one scenario or one case of the conformance suite instead of --nemesis; conformance plays all cases',
     )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
-    .option('--once', 'do not run again with a longer time limit if the run has too little evidence')
+    .option('--once', 'do not run again if the run has too little evidence, or a busy machine has spoilt it')
     .addOption(recoveryFlag())
     .option('--give-up <waits>', 'end the run as unknown after a wait, such as service=20s; a hunt sets this')
     .addOption(
