@@ -22,7 +22,7 @@ import {
  * each client's session or by real time. A cycle in these orders is a violation.
  */
 export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }) => {
-  const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && answer !== null);
+  const reads = operations.filter(({ f, end }) => f === 'read' && end === 'ok');
   const cycle = findCycle(successorsOf(reads, order), reads.length);
   if (reads.length === 0) return nothingToJudgeResult('No read succeeded.');
   if (cycle === undefined) {
@@ -107,12 +107,12 @@ function linkRealTime(reads: readonly Operation[], successors: number[][]): void
 }
 
 function numbersOf({ answer, call }: Operation): [key: string, number: number][] {
-  if (typeof answer === 'number') return [['', answer]];
+  // A number that was never set is below all others.
+  if (typeof answer === 'number' || answer === null) return [['', answer ?? Number.NEGATIVE_INFINITY]];
   const entries =
-    typeof answer === 'object' && answer !== null && !Array.isArray(answer)
+    typeof answer === 'object' && !Array.isArray(answer)
       ? Object.entries(answer as { [key: string]: Value })
       : undefined;
-  // A number that was never set is below all others.
   const numbers = entries?.map(([key, value]) => [key, value ?? Number.NEGATIVE_INFINITY] as [string, number]);
   if (!numbers?.every(([, number]) => typeof number === 'number')) {
     throw unreadableError(call, 'with the model monotonic, a read must return a number, or a number for each key');

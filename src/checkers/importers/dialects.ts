@@ -19,45 +19,44 @@ export const UNEXPLAINED_ERROR = 'failed';
 export const FINAL_READ = 'final-read';
 
 /**
- * How to interpret records that mean different things in different tools. Each field has a default, explained below,
- * and a flag of `assay check` that overrides it.
+ * How to interpret records that mean different things in different tools. Each field has a flag of `assay check`. One that is
+ * absent is settled neither by the user nor by the format: see `conventions.ts`.
  */
 export interface Dialect {
   /**
    * The meaning of a failed compare-and-set. `mismatch`: it found another value. `nothing`: it did not happen, for
    * whatever reason.
    */
-  readonly failedCas: 'mismatch' | 'nothing';
+  readonly failedCas?: 'mismatch' | 'nothing';
   /** The meaning of a read that returned nil. `nothing`: the object was empty. `anything`: the value is not known. */
-  readonly nilRead: 'nothing' | 'anything';
+  readonly nilRead?: 'nothing' | 'anything';
   /** Whether each value is a pair `[key value]` (jepsen.independent), where each key is an object of its own. */
   readonly independent: boolean;
+  /** Which has the true order, if the times of the records go backwards. */
+  readonly orderBy?: 'time' | 'lines';
+  /** Whether "1" and 1 are the same key or value. */
+  readonly quotedNumbers?: 'same' | 'different';
 }
 
 /** The fields of the dialect that the user set. The others are inferred from the format and the first records. */
 export type DialectOptions = Partial<Dialect>;
 
-type Meaning = Omit<Dialect, 'independent'>;
-
-/**
- * The meaning in Knossos. "`:fail` … did not take place" (knossos.history), whatever the reason. A read of nil matches any
- * state (knossos.model, `CASRegister`), because old tests wrote nil when they did not learn the value. The same rules
- * apply to Jepsen's own models and to the maps of Maelstrom and Porcupine. They also apply to every file of a run, because
- * its `history.edn`, `history.txt` and `jepsen.log` have the same content.
- */
-const TODAY: Meaning = { failedCas: 'nothing', nilRead: 'anything' };
-
 /**
  * The meaning in the logs of Jepsen's etcd tests of 2014. Their client failed a compare-and-set only if etcd answered that
  * the values differ (timeouts are `:info`), and a read of a missing key returned `nil`. Porcupine reads them in the same
  * way (porcupine_test.go, `parseJepsenLog`), and some of the published verdicts depend on it.
+ *
+ * No other format settles these two. In Knossos, "`:fail` … did not take place" (knossos.history), and a read of nil matches any
+ * state (knossos.model, `CASRegister`), because old tests wrote nil when they did not learn the value. But most of Jepsen's
+ * clients write nil for a missing key.
  */
-const OF_2014: Meaning = { failedCas: 'mismatch', nilRead: 'nothing' };
+const OF_2014: DialectOptions = { failedCas: 'mismatch', nilRead: 'nothing' };
 
 /** Decides the dialect of a history from its first records and the user's choices. */
 export function dialectOf(head: readonly HistoryRecord[], options: DialectOptions = {}, hasKeys = false): Dialect {
-  const meaning = head.some(({ of2014 }) => of2014) ? OF_2014 : TODAY;
-  return { independent: looksIndependent(head, hasKeys), ...meaning, ...withoutUndefined(options) };
+  const meaning = head.some(({ of2014 }) => of2014) ? OF_2014 : {};
+  const { independent = looksIndependent(head, hasKeys), failedCas, nilRead, orderBy, quotedNumbers } = options;
+  return { independent, ...meaning, ...withoutUndefined({ failedCas, nilRead, orderBy, quotedNumbers }) };
 }
 
 /**
@@ -79,6 +78,21 @@ function looksIndependent(head: readonly HistoryRecord[], hasKeys: boolean): boo
   return evidence;
 }
 
+/** The first record of a register whose values are all pairs. They may be `[key value]`, although nothing proves that. */
+export function firstOfOnlyPairs(head: readonly HistoryRecord[]): HistoryRecord | undefined {
+  const valued = head.filter(
+    ({ type, process, f, value }) =>
+      process !== undefined && value !== null && (type === 'invoke' || (type === 'ok' && isRead(f))),
+  );
+  const fits = ({ f, key, value }: HistoryRecord): boolean =>
+    key === undefined && isPair(value) && !isTransaction(value) && (isRead(f) || f === 'write' || f === 'put');
+  return valued.every(fits) ? valued[0] : undefined;
+}
+
+export function isRead(f: string | undefined): boolean {
+  return f === 'read' || f === 'get' || f === FINAL_READ;
+}
+
 /**
  * Whether this is a compare-and-set of the form `[key expected new]`, as some clients write it when there are several
  * objects.
@@ -91,17 +105,37 @@ export function isPair(value: Value): value is readonly [Value, Value] {
   return Array.isArray(value) && value.length === 2;
 }
 
-/**
- * The `error` of a failed operation.
- *
- * A failed compare-and-set counts as a mismatch only if its record gives no other reason. Log lines of 2014 just repeat
- * the value of the compare-and-set. If a line has a reason after the value, that reason is used.
- */
-export function failureOf(dialect: Dialect, invoke: HistoryRecord, fail: HistoryRecord): string {
-  if (invoke.f === 'cas' && dialect.failedCas === 'mismatch') {
-    const same = fail.value === null || JSON.stringify(fail.value) === JSON.stringify(invoke.value);
-    if (same && fail.error === undefined) return CAS_MISMATCH;
-  }
-  const reason = fail.error ?? (typeof fail.value === 'string' ? fail.value : undefined);
+/** The `error` of a failed operation. Its record may have the reason in place of the value. */
+export function failureOf({ error, value }: HistoryRecord): string {
+  const reason = error ?? (typeof value === 'string' ? value : undefined);
   return reason === undefined ? UNEXPLAINED_ERROR : typeof reason === 'string' ? reason : JSON.stringify(reason);
+}
+
+const OTHER_VALUE = /mismatch|precondition.?failed|compar\w*.?failed|unexpected.?value/i;
+const NO_SUCH_KEY = /key.?(not.?found|does.?not.?exist)|no.?such.?key|^\W*(404\W*)?not.?found\W*$/i;
+
+/**
+ * Whether a failed compare-and-set gives no other reason than that it found another value. It may repeat its request.
+ *
+ * @param hidesReasons see {@link hidesReasons}
+ */
+export function mayBeMismatch(invoke: HistoryRecord, fail: HistoryRecord, hidesReasons: boolean): boolean {
+  const repeats = fail.value === null || JSON.stringify(fail.value) === JSON.stringify(invoke.value);
+  return (repeats && fail.error === undefined && !hidesReasons) || OTHER_VALUE.test(failureOf(fail));
+}
+
+/** Whether other operations fail without a reason too. Those compare nothing, so such a failure may be any error. */
+export function hidesReasons(head: readonly HistoryRecord[]): boolean {
+  return head.some(
+    (record) =>
+      record.type === 'fail' &&
+      record.process !== undefined &&
+      record.f !== 'cas' &&
+      failureOf(record) === UNEXPLAINED_ERROR,
+  );
+}
+
+/** Whether a read has failed because its key was missing, which some clients record in place of nil. */
+export function foundNoKey(fail: HistoryRecord): boolean {
+  return NO_SUCH_KEY.test(failureOf(fail));
 }

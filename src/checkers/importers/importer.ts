@@ -1,5 +1,6 @@
-import type { RunEvent } from '../../core/history/events.js';
+import type { RunEvent, Value } from '../../core/history/events.js';
 import type { FilePosition } from '../../core/reading/malformed.js';
+import type { ConventionName, OpenConvention } from './conventions.js';
 import type { DialectOptions } from './dialects.js';
 import type { RecordOrder } from './order.js';
 
@@ -7,6 +8,10 @@ import type { RecordOrder } from './order.js';
 export interface ImportOptions extends DialectOptions {
   /** Default: `written`. */
   readonly order?: RecordOrder;
+  /** The conventions that get their other reading, if the history leaves them open. Default: none. */
+  readonly otherwise?: readonly ConventionName[];
+  /** The objects' initial value, if the user has given one. */
+  readonly initial?: Value;
   /** Whether the layout of the run's folder shows that it has independent keys (jepsen.independent). */
   readonly hasKeys?: boolean;
   /** Makes the import fail at the operation invoked at `timeUs`, so that the error can name its place in the file. */
@@ -43,6 +48,8 @@ export interface Importer {
   finish(): RunEvent[];
   /** Remarks for the reader, after `finish`: what was skipped, cut off or assumed. */
   notes(): string[];
+  /** After `finish`: the conventions that the history leaves open. */
+  openConventions?(): OpenConvention[];
   /** After `finish`: true if no record has a time. */
   readonly isUntimed?: boolean;
   /** Set for a history of completions alone, whose events all come from `finish`. */

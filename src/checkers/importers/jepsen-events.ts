@@ -6,20 +6,27 @@ import { type FilePosition, malformedAt } from '../../core/reading/malformed.js'
 import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 import { REWIND } from '../kafka/operations.js';
 import { areCompletionsAlone, asConcurrent } from './completions-alone.js';
+import { OpenConventions } from './conventions.js';
 import {
   CAS_MISMATCH,
   type Dialect,
   dialectOf,
   FINAL_READ,
   failureOf,
+  firstOfOnlyPairs,
+  foundNoKey,
+  hidesReasons,
   isKeyedCas,
   isPair,
+  isRead,
+  mayBeMismatch,
   NIL_READ_ERROR,
-  UNEXPLAINED_ERROR,
 } from './dialects.js';
 import type { ImportOptions, UnorderedHistory } from './importer.js';
+import { LateKeys } from './late-keys.js';
 import { isTransaction, plainMicroOperations } from './micro-operations.js';
-import { inTimeOrder, isConcatenatedHistory, OutOfOrderError, type RecordOrder } from './order.js';
+import { inTimeOrder, isConcatenatedHistory, isListOfOperations, OutOfOrderError, type RecordOrder } from './order.js';
+import { QuotedNumbers } from './quoted-numbers.js';
 import type { HistoryRecord } from './record-reader.js';
 
 /** Number of leading records from which the dialect is detected. */
@@ -62,6 +69,10 @@ export class JepsenEventConverter {
   keyOfFile: string | undefined;
   /** Set by `finish` if the history has completions alone. */
   unordered: UnorderedHistory | undefined;
+  readonly conventions: OpenConventions;
+  private readonly quoted: QuotedNumbers;
+  /** Only for a history that has keys. */
+  private lateKeys: LateKeys | undefined;
   private readonly order: RecordOrder;
   private readonly filler: SkippedTextLimit;
   private head: HistoryRecord[] | undefined = [];
@@ -81,13 +92,15 @@ export class JepsenEventConverter {
   private bystanders = 0;
   private nilReads = 0;
   /** Which of the dialect's ambiguous cases have occurred. Used to report options that had no effect. */
-  private readonly seen = { nilRead: false, failedCas: false, unkeyed: false };
+  private readonly seen = { nilRead: false, failedCas: false, unkeyed: false, disorder: false };
   /** For each function, whether all its answers so far were pairs [key value]. */
   private readonly answersHaveKeys = new Map<string, boolean>();
   /** For each function, whether one of its requests has a key, and the requests that have none. */
   private readonly keysOfRequests = new Map<string, { hasKey: boolean; keyless: number; firstLine: number }>();
-  private lateKeys = 0;
+  private ignoredKeys = 0;
   private mismatches = 0;
+  private hidesReasons = false;
+  private initialReads = 0;
   private readonly remarks: string[] = [];
 
   constructor(
@@ -95,6 +108,8 @@ export class JepsenEventConverter {
     private readonly options: ImportOptions,
   ) {
     this.order = options.order ?? 'written';
+    this.conventions = new OpenConventions(options.otherwise);
+    this.quoted = new QuotedNumbers(options.quotedNumbers, this.conventions);
     this.filler = new SkippedTextLimit(file);
   }
 
@@ -114,7 +129,7 @@ export class JepsenEventConverter {
   }
 
   finish(): OperationEvent[] {
-    return this.decide();
+    return [...this.decide(), ...this.eventsOf(this.lateKeys?.finish() ?? [])];
   }
 
   get isUntimed(): boolean {
@@ -134,6 +149,11 @@ export class JepsenEventConverter {
         `ignored ${count(this.nilReads, 'read')} that returned nil, as Knossos does; if nil means that the object was empty, pass --nil-read nothing`,
       );
     }
+    if (this.initialReads > 0) {
+      notes.push(
+        `assumed that ${count(this.initialReads, 'read')} that returned nil found the initial value; if nil differs from it, pass --nil-read nothing`,
+      );
+    }
     if (this.mismatches > 0) {
       notes.push(
         `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; if a failure means only that the operation had no effect, pass --failed-cas nothing`,
@@ -145,8 +165,8 @@ export class JepsenEventConverter {
         keyless === 1 ? `the request in line ${firstLine} has` : `${keyless} requests, from line ${firstLine} on, have`;
       notes.push(`${which} no key, unlike other requests to "${f}": such requests go to a separate object`);
     }
-    if (this.lateKeys > 0) {
-      notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only an invocation's key counts`);
+    if (this.ignoredKeys > 0) {
+      notes.push(`ignored the key of ${count(this.ignoredKeys, 'completion')}: the first records have no keys`);
     }
     if (this.isUntimed) {
       notes.push('the records have no timestamps: each counts as one millisecond, so "0.012 s" is record 12');
@@ -155,7 +175,7 @@ export class JepsenEventConverter {
   }
 
   private unusedOptions(): string[] {
-    const { nilRead, failedCas, independent } = this.options;
+    const { nilRead, failedCas, independent, orderBy, quotedNumbers } = this.options;
     const { seen } = this;
     return [
       nilRead && !seen.nilRead && unusedInputNote('--nil-read', 'no read outside a transaction returned nil'),
@@ -163,6 +183,10 @@ export class JepsenEventConverter {
         !seen.failedCas &&
         unusedInputNote('--failed-cas', 'the history has no failed compare-and-set that lacks an error'),
       independent && !seen.unkeyed && unusedInputNote('--independent', 'each record with a value already has a key'),
+      orderBy && !seen.disorder && unusedInputNote('--order-by', 'the lines of no single file contradict their times'),
+      quotedNumbers &&
+        !this.quoted.isMixed &&
+        unusedInputNote('--quoted-numbers', 'the history does not have numbers both with and without quotes'),
     ].filter((note) => typeof note === 'string');
   }
 
@@ -171,7 +195,7 @@ export class JepsenEventConverter {
     // Treat an empty key as absent: Go writes an empty string for a field that was not set.
     let other = key === '' ? undefined : key;
     if (event.key === undefined) {
-      if (key !== undefined) this.lateKeys++;
+      if (key !== undefined) this.ignoredKeys++;
       return;
     }
     const own = invoke.key ?? ((invoke.value as readonly Value[])[0] as Value);
@@ -203,7 +227,9 @@ export class JepsenEventConverter {
     const head = this.head;
     if (head === undefined) return [];
     this.head = undefined;
-    const { order: _, refused: __, hasKeys, ...options } = this.options;
+    const { options } = this;
+    const { hasKeys } = options;
+    this.hidesReasons = hidesReasons(head);
     if (areCompletionsAlone(head)) {
       const ofClients = head.filter(({ process }) => process !== undefined);
       const { dialect, records, withoutRequest } = asConcurrent(ofClients, options, hasKeys);
@@ -212,14 +238,19 @@ export class JepsenEventConverter {
       this.unordered = { withoutRequest: withoutRequest?.place };
       return this.convert(records);
     }
-    this.dialect = dialectOf(head, options, hasKeys);
+    const dialect = dialectOf(head, options, hasKeys);
+    const pair = dialect.independent || options.independent === false ? undefined : firstOfOnlyPairs(head);
+    const independent = pair ? this.conventions.meet('independent', pair.place) : dialect.independent;
+    this.dialect = { ...dialect, independent };
+    if (independent || head.some(({ key }) => key !== undefined)) this.lateKeys = new LateKeys(independent);
     return this.convert(this.order === 'times' ? this.inOrder(head) : head);
   }
 
-  /** Sorts the records by time, unless their `:index` fields confirm the order of the file. */
+  /** Sorts the records by time, unless their lines have the true order, as `:index` fields can confirm. */
   private inOrder(records: readonly HistoryRecord[]): HistoryRecord[] {
     const dated: Dated[] = [];
     let late = 0;
+    let firstLate: FilePosition | undefined;
     let at = Number.MIN_SAFE_INTEGER;
     let latest = at;
     let counted = true;
@@ -232,15 +263,24 @@ export class JepsenEventConverter {
       if (record.timeNs === undefined && record.place.file !== undefined) throw this.timeless(record.place);
       // A record without a time inherits the time of the previous record.
       at = record.timeNs ?? at;
-      if (at < latest) late++;
+      if (at < latest && late++ === 0) firstLate = record.place;
       latest = Math.max(latest, at);
       counted &&= record.index !== undefined && record.index > previous;
       previous = record.index ?? previous;
       dated.push({ ...record, at });
     }
     const who = `${count(late, 'record')} ${late === 1 ? 'is' : 'are'} older than the records before ${late === 1 ? 'it' : 'them'}`;
-    if (counted && !isConcatenatedHistory(dated)) {
+    const { orderBy } = this.options;
+    const disorder = firstLate?.file === undefined ? firstLate : undefined;
+    this.seen.disorder = disorder !== undefined;
+    const mayKeepLines = !orderBy && !isConcatenatedHistory(dated);
+    if (counted && mayKeepLines) {
       this.remarks.push(`${who}: ordered the records by :index, not by time`);
+      return dated;
+    }
+    const isOpen = disorder && mayKeepLines && !isListOfOperations(dated);
+    if (isOpen ? this.conventions.meet('orderBy', disorder) : disorder && orderBy === 'lines') {
+      this.remarks.push(`${who}: kept the order of the lines`);
       return dated;
     }
     if (late > 0)
@@ -250,9 +290,13 @@ export class JepsenEventConverter {
   }
 
   private convert(records: readonly HistoryRecord[]): OperationEvent[] {
+    return this.eventsOf(this.lateKeys?.push(records) ?? records);
+  }
+
+  private eventsOf(records: readonly HistoryRecord[]): OperationEvent[] {
     const events: OperationEvent[] = [];
     for (const record of records) {
-      const event = this.eventOf(this.apartFromDrain(record));
+      const event = this.eventOf(record.process === undefined ? record : this.quoted.read(this.apartFromDrain(record)));
       if (event) events.push(event);
     }
     return events;
@@ -310,6 +354,7 @@ export class JepsenEventConverter {
     const { refused } = this.options;
     if (refused?.timeUs === timeUs) throw malformedAt(this.file, record.place, refused.what, refused.wayOut);
     const { key, value: found } = this.keyed(record);
+    if (key !== undefined) this.quoted.noteKey(record.key ?? ((record.value as readonly Value[])[0] as Value), record);
     const process = this.successors.get(record.process as number) ?? (record.process as number);
     // Recognize a transaction by its value, not its `:f`: Jepsen's long-fork test calls its transactions :read and
     // :write.
@@ -327,9 +372,9 @@ export class JepsenEventConverter {
   private completion({ record: invoke, event }: OpenOperation, record: HistoryRecord, timeUs: number): CompletionEvent {
     const { process, f, key } = event;
     if (record.type === 'fail') {
-      const error = failureOf(this.dialect as Dialect, invoke, record);
-      if (error === CAS_MISMATCH) this.mismatches++;
-      this.seen.failedCas ||= f === 'cas' && (error === CAS_MISMATCH || error === UNEXPLAINED_ERROR);
+      const value = isRead(f) && foundNoKey(record) ? this.resultOfNilRead(record) : undefined;
+      if (value !== undefined) return { kind: 'ok', timeUs, process, f, ...(key !== undefined && { key }), value };
+      const error = f === 'cas' && this.foundOtherValue(invoke, record) ? CAS_MISMATCH : failureOf(record);
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error };
     }
     if (record.type === 'info') {
@@ -337,16 +382,36 @@ export class JepsenEventConverter {
       const error = String(reason ?? (typeof value === 'string' ? value : 'unknown'));
       return { kind: 'info', timeUs, process, f, ...(key !== undefined && { key }), error };
     }
-    const found = this.answer(record, key);
-    const isNilRead = found === null && (f === 'read' || f === 'get' || f === FINAL_READ);
-    this.seen.nilRead ||= isNilRead;
-    if (isNilRead && this.dialect?.nilRead === 'anything') {
+    const found = this.answer(record, key) ?? (isRead(f) ? this.resultOfNilRead(record) : null);
+    if (found === undefined) {
       this.nilReads++;
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error: NIL_READ_ERROR };
     }
     const value = plainMicroOperations(found, key);
     const kind = 'ok';
     return key === undefined ? { kind, timeUs, process, f, value } : { kind, timeUs, process, f, key, value };
+  }
+
+  /** What a read without a value has found. Undefined if that is not known. */
+  private resultOfNilRead({ statesValue, type, place }: HistoryRecord): Value | undefined {
+    this.seen.nilRead = true;
+    const given = this.dialect?.nilRead;
+    if (given) return given === 'nothing' ? null : undefined;
+    if (type === 'ok' && statesValue) return null;
+    if (this.conventions.meet('nilRead', place)) return undefined;
+    // Knossos's registers begin with 0, although the store has no such key yet.
+    const { initial = null } = this.options;
+    if (typeof initial !== 'number' && typeof initial !== 'string') return null;
+    this.initialReads++;
+    return initial;
+  }
+
+  private foundOtherValue(invoke: HistoryRecord, fail: HistoryRecord): boolean {
+    const given = this.dialect?.failedCas;
+    if (failureOf(fail) === CAS_MISMATCH || !mayBeMismatch(invoke, fail, this.hidesReasons && !given)) return false;
+    this.seen.failedCas = true;
+    if (given === 'mismatch') this.mismatches++;
+    return given ? given === 'mismatch' : !this.conventions.meet('failedCas', fail.place);
   }
 
   private keyed(record: HistoryRecord): { readonly key?: string; readonly value: Value } {

@@ -1,6 +1,7 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { excerpt, type FilePosition, malformedAt } from '../../core/reading/malformed.js';
+import type { OpenConvention } from './conventions.js';
 import { FormSplitter, type RecordText, type Syntax } from './form-splitter.js';
 import type { Importer, ImportOptions, UnorderedHistory } from './importer.js';
 import { JepsenEventConverter } from './jepsen-events.js';
@@ -18,7 +19,7 @@ export class JepsenMapImporter implements Importer {
   private splitter: FormSplitter;
   private readonly scanner = new RecordScanner();
   private readonly decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  private readonly reader = new RecordReader();
+  private readonly reader: RecordReader;
   private readonly events: JepsenEventConverter;
   private readonly cut: string[] = [];
   /** The current file, if the history has several. */
@@ -30,6 +31,7 @@ export class JepsenMapImporter implements Importer {
     options: ImportOptions,
   ) {
     this.splitter = new FormSplitter(file, syntax);
+    this.reader = new RecordReader(syntax);
     this.events = new JepsenEventConverter(file, options);
   }
 
@@ -97,6 +99,10 @@ export class JepsenMapImporter implements Importer {
 
   get unordered(): UnorderedHistory | undefined {
     return this.events.unordered;
+  }
+
+  openConventions(): OpenConvention[] {
+    return this.events.conventions.list();
   }
 
   notes(): string[] {

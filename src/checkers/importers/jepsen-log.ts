@@ -9,6 +9,7 @@ import {
   rejectLongLine,
 } from '../../core/reading/malformed.js';
 import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
+import type { OpenConvention } from './conventions.js';
 import type { Importer, ImportOptions, UnorderedHistory } from './importer.js';
 import { JepsenEventConverter } from './jepsen-events.js';
 import { TimestampParser } from './log-timestamps.js';
@@ -101,6 +102,10 @@ export class JepsenLogImporter implements Importer {
 
   get unordered(): UnorderedHistory | undefined {
     return this.events.unordered;
+  }
+
+  openConventions(): OpenConvention[] {
+    return this.events.conventions.list();
   }
 
   notes(): string[] {

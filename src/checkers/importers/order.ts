@@ -67,3 +67,18 @@ export function isConcatenatedHistory(items: readonly OrderingFields[]): boolean
   }
   return false;
 }
+
+/**
+ * Whether each operation has two adjacent lines, sorted by the time of its start or of its end. A client writes such a file
+ * once it knows both, so the lines say nothing about which operations overlap.
+ */
+export function isListOfOperations(items: readonly OrderingFields[]): boolean {
+  const isPaired = items.every(
+    ({ type, process }, index) => type === 'invoke' || items[index - 1]?.process === process,
+  );
+  const isSorted = (starts: boolean): boolean =>
+    items
+      .filter(({ type }) => (type === 'invoke') === starts)
+      .every(({ at }, index, all) => at >= (all[index - 1]?.at ?? at));
+  return isPaired && (isSorted(true) || isSorted(false));
+}

@@ -1,6 +1,7 @@
 import type { Value } from '../../core/history/events.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { excerpt, type FilePosition } from '../../core/reading/malformed.js';
+import type { Syntax } from './form-splitter.js';
 import { TimestampParser } from './log-timestamps.js';
 
 /** One record of a Jepsen history, before the dialect decides its meaning. */
@@ -14,6 +15,8 @@ export interface HistoryRecord {
   /** Set if the record has a field for the key, as in Porcupine's logs. */
   readonly key?: Value;
   readonly value: Value;
+  /** Set if a user's JSON has written the value out. Unlike Jepsen's nil, a `null` there never stands for an unknown value. */
+  readonly statesValue?: boolean;
   readonly error?: Value;
   readonly timeNs?: number;
   /** Marked `:final?`, as Maelstrom marks final reads, which come after all updates have had time to propagate. */
@@ -30,6 +33,12 @@ export interface HistoryRecord {
 
 /** Names that other tools give to the process. */
 const CLIENT_FIELD = /^(client|proc|pid$|thread|worker)/i;
+/** Names that users' JSON gives to the key, and to the value of a request or of an answer. */
+const OTHER_NAMES = {
+  key: /^(k|register|reg|object|obj|variable|var)$/i,
+  request: /^(v|val|arg|argument|input)$/i,
+  answer: /^(v|val|result|res|ret|returned|output)$/i,
+} as const;
 const TIME_FIELDS = ['time', 'timestamp', 'ts'];
 const FIELDS = new Set([
   'type',
@@ -54,6 +63,10 @@ export class RecordReader {
   private anonymous = false;
   /** Fields of clients' records that were ignored, because they are unknown or their value cannot be parsed. */
   private readonly ignored = new Set<string>();
+  /** The fields that stood in for a missing `key` or `value`. */
+  private readonly renamed = new Map<string, 'key' | 'value'>();
+
+  constructor(private readonly syntax: Syntax) {}
 
   /**
    * Reads a record from a map in EDN or JSON: `{:process 0, :type :invoke, :f :read, :value nil, :time 12, :index 0}`.
@@ -72,15 +85,23 @@ export class RecordReader {
     }
     const client = this.clientOf(map);
     const timeNs = timeOf(TIME_FIELDS.map((field) => map[field]).find((time) => time !== undefined));
-    const process = client === undefined ? 0 : this.processOf(client);
+    const process = client === undefined ? 0 : this.processOf(client, type);
+    // Jepsen's keywords keep their colon if its history is converted to JSON.
+    const isUsers = this.syntax === 'json' && map.type === type && process !== undefined;
+    const key = map.key ?? (isUsers ? this.standIn(map, 'key', OTHER_NAMES.key) : undefined);
+    const names = type === 'invoke' ? OTHER_NAMES.request : type === 'ok' ? OTHER_NAMES.answer : undefined;
+    const value = map.value ?? (isUsers && names ? this.standIn(map, 'value', names) : undefined);
+    const statesValue =
+      isUsers && (value !== undefined || Object.keys(map).some((name) => name === 'value' || names?.test(name)));
     if (process !== undefined) this.noteIgnored(map, timeNs);
     return {
       place,
       type,
       f: nameOf(map.f),
       process,
-      value: map.value ?? null,
-      ...(map.key !== undefined && map.key !== null && { key: map.key }),
+      value: value ?? null,
+      ...(statesValue && { statesValue }),
+      ...(key !== undefined && { key }),
       ...(map.error !== undefined && map.error !== null && { error: map.error }),
       ...(map['final?'] === true && { final: true }),
       ...(map['seek-to-beginning?'] === true && { rewinds: true }),
@@ -91,10 +112,23 @@ export class RecordReader {
   }
 
   notes(): string[] {
-    const names = [...this.ignored].slice(0, MAX_IGNORED).map((name) => `"${excerpt(name)}"`);
+    const unused = [...this.ignored].filter((name) => !this.renamed.has(name));
+    const names = unused.slice(0, MAX_IGNORED).map((name) => `"${excerpt(name)}"`);
     const more = this.ignored.size > MAX_IGNORED ? ', …' : '';
     const ignored = `ignored the ${names.length === 1 ? 'field' : 'fields'} ${names.join(', ')}${more} of the records`;
-    return [...this.notesOnClients(), ...(names.length > 0 ? [ignored] : [])];
+    const renamed = [...this.renamed].map(
+      ([name, own]) => `the field "${name}" is used where a record has no "${own}"`,
+    );
+    return [...this.notesOnClients(), ...renamed, ...(names.length > 0 ? [ignored] : [])];
+  }
+
+  private standIn(map: { readonly [key: string]: Value }, own: 'key' | 'value', names: RegExp): Value | undefined {
+    for (const name in map) {
+      if (FIELDS.has(name) || map[name] === null || !names.test(name)) continue;
+      this.renamed.set(name, own);
+      return map[name];
+    }
+    return undefined;
   }
 
   private noteIgnored(map: { readonly [key: string]: Value }, timeNs: number | undefined): void {
@@ -120,11 +154,14 @@ export class RecordReader {
     return field === undefined ? undefined : map[field];
   }
 
-  private processOf(client: Value): number | undefined {
+  /** Gives a client that has a name a number. A keyword is a client only once it has invoked something. */
+  private processOf(client: Value, type: HistoryRecord['type']): number | undefined {
     const number = processOf(client);
-    // Assign a number to a client that has a name. Keywords such as `:nemesis` get none, because they are not clients.
-    if (number !== undefined || typeof client !== 'string' || /^:|^nemesis/.test(client)) return number;
-    return getOrAdd(this.names, client, () => this.names.size);
+    if (number !== undefined) return number;
+    const name = typeof client === 'string' ? client : JSON.stringify(client);
+    if (/^:?nemesis/.test(name)) return undefined;
+    if (name.startsWith(':') && type !== 'invoke') return this.names.get(name);
+    return getOrAdd(this.names, name, () => this.names.size);
   }
 }
 

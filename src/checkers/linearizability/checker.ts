@@ -48,11 +48,8 @@ export interface LinearizabilityOptions<State extends object = object> {
   readonly model: ObjectName | StateMachine<State>;
   /** The initial value of every object of a built-in model. Default: null, an empty collection, 0 or a free lock, depending on the model. */
   readonly initial?: Value;
-  /**
-   * Whether the initial value is only assumed. If the history is not linearizable, but would be with a common initial
-   * value such as 0, the verdict is then `unknown`. Default: false.
-   */
-  readonly initialUnsaid?: boolean;
+  /** Whether the history is a file's, for which the user can pass `--initial`. Default: it is that of a run. */
+  readonly isOfFile?: boolean;
   /**
    * What the objects promise. With `sequential` or `eventual`, a history that is not linearizable is judged by the weaker
    * promise. Default: `linearizable`.
@@ -217,7 +214,6 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       ...(warning && { caveat: 'warning' }),
       ...(verdict === 'valid' && !this.wasObserved && { caveat: 'not-judged' }),
       summary: [
-        ...(this.initialValue && !decided ? ['The verdict depends on the initial value.'] : []),
         this.summary(result, anomalies),
         ...(warning ? [warning] : []),
         ...(repeat?.isLikely ? [repeat.sentence] : []),
@@ -233,8 +229,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         statesVisited: result.effort.states,
         ...(verdict === 'valid' && this.acknowledged === 0 && { [NOT_TESTED]: 'no operation was acknowledged' }),
         ...(repeat?.isLikely && { [EXECUTED_TWICE_FACT]: repeat.update }),
-        ...(this.initialValue?.isLikely &&
-          this.options.initialUnsaid === undefined && { [LIKELY_CAUSE]: this.initialValue.inRun }),
+        ...(this.initialValue?.isLikely && !this.options.isOfFile && { [LIKELY_CAUSE]: this.initialValue.inRun }),
         ...Object.fromEntries(
           Object.entries(result.effort.algorithms).map(([algorithm, keys]) => [`keys by ${algorithm}`, keys]),
         ),
@@ -249,7 +244,6 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
 
   private verdictOf({ verdict }: LinearizabilityResult<unknown>): CheckResult['verdict'] {
     if (verdict === 'legal' && this.lacksEvidence()) return 'unknown';
-    if (verdict === 'illegal' && this.options.initialUnsaid && this.initialValue?.common) return 'unknown';
     return VERDICTS[verdict];
   }
 

@@ -7,11 +7,11 @@ import { type ObjectName, withObjectModel } from '../models/linearizable-objects
 const WITH_INITIAL_VALUE: ReadonlySet<ObjectName> = new Set<ObjectName>(['cas-register', 'key-value', 'counter']);
 
 /** Common initial values other than null. */
-const COMMON: readonly unknown[] = [0, '', false];
+export const COMMON_INITIAL_VALUES: readonly unknown[] = [0, '', false];
 
 export interface InitialValue {
   /**
-   * Whether the value makes the whole history linearizable and is one of {@link COMMON}. The system may then be
+   * Whether the value makes the whole history linearizable and is one of {@link COMMON_INITIAL_VALUES}. The system may then be
    * correct.
    */
   readonly common: boolean;
@@ -46,7 +46,7 @@ export function explainingInitialValue(
     return result.verdict === 'legal';
   });
   const shown = showValue(value);
-  const common = COMMON.includes(value);
+  const common = COMMON_INITIAL_VALUES.includes(value);
   const unwritten = foundBeforeUpdates(all);
   // The value is likely the initial one if all reads before a key's first update returned it. If clients also write the
   // value, require two such reads: a single one may be a read from the future.

@@ -173,7 +173,8 @@ export function counterOperation(pair: PairedOperation): Operation<CounterInput,
       return operationOf(pair, by(-1), () => null);
     case 'read':
       return operationOf(pair, { f: 'read', key }, (value) => {
-        if (typeof value === 'number' || value === null) return value;
+        // A counter that does not exist has had no additions.
+        if (typeof value === 'number' || value === null) return value ?? 0;
         throw unreadableError(pair.invoke.timeUs, 'a read of a counter must return a number');
       });
     default:

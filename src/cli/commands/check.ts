@@ -30,6 +30,8 @@ interface CheckFlags {
   readonly failedCas?: DialectOptions['failedCas'];
   readonly nilRead?: DialectOptions['nilRead'];
   readonly independent?: 'yes' | 'no';
+  readonly orderBy?: DialectOptions['orderBy'];
+  readonly quotedNumbers?: DialectOptions['quotedNumbers'];
   readonly report?: string;
 }
 
@@ -49,14 +51,14 @@ export function addCheckCommand(program: Command, session: Session): void {
     .addOption(
       choiceFlag(
         'failed-cas',
-        "what a failed compare-and-set proves in another tool's history. mismatch: the key had a different value; nothing: the operation may have failed for any reason (default: depends on the format)",
+        "what a failed compare-and-set proves in another tool's history. mismatch: the key had a different value; nothing: the operation may have failed for any reason (default: as the file says, or else both)",
         ['mismatch', 'nothing'],
       ),
     )
     .addOption(
       choiceFlag(
         'nil-read',
-        "what a read of nil means in another tool's history. nothing: the object was empty; anything: the value is not known (default: depends on the format)",
+        "what a read of nil means in another tool's history. nothing: the object was empty; anything: the value is not known (default: as the file says, or else both)",
         ['nothing', 'anything'],
       ),
     )
@@ -66,6 +68,19 @@ export function addCheckCommand(program: Command, session: Session): void {
         "whether each value in another tool's history is a pair [key value] (default: recognized by the first records)",
         ['yes', 'no'],
       ),
+    )
+    .addOption(
+      choiceFlag(
+        'order-by',
+        "which has the true order if the times in another tool's history go backwards (default: as the file says, or else both)",
+        ['time', 'lines'],
+      ),
+    )
+    .addOption(
+      choiceFlag('quoted-numbers', `whether "1" and 1 are the same in another tool's history (default: both)`, [
+        'same',
+        'different',
+      ]),
     )
     .addOption(
       new Option(
@@ -141,10 +156,12 @@ function initialValue(text: string): { readonly value: Value } {
   return tryOrUndefined(() => ({ value: JSON.parse(text) as Value })) ?? { value: text };
 }
 
-function dialectOf({ failedCas, nilRead, independent }: CheckFlags): DialectOptions {
+function dialectOf({ failedCas, nilRead, independent, orderBy, quotedNumbers }: CheckFlags): DialectOptions {
   return {
     ...(failedCas && { failedCas }),
     ...(nilRead && { nilRead }),
+    ...(orderBy && { orderBy }),
+    ...(quotedNumbers && { quotedNumbers }),
     ...(independent && { independent: independent === 'yes' }),
   };
 }

@@ -1,3 +1,4 @@
+import type { OpenConvention } from '../../checkers/importers/conventions.js';
 import { createImporter, detectFormat, type HistoryFormat } from '../../checkers/importers/formats.js';
 import type { Importer, ImportOptions, UnorderedHistory } from '../../checkers/importers/importer.js';
 import { inTimeOrder, OutOfOrderError, type RecordOrder } from '../../checkers/importers/order.js';
@@ -21,6 +22,8 @@ export interface OpenHistory {
   readonly batches: AsyncIterable<RunEvent[]>;
   /** What was skipped, cut off or assumed, in sentences. Complete once all batches are read. */
   notes(): string[];
+  /** The conventions that the history leaves open. Complete once all batches are read. */
+  openConventions(): OpenConvention[];
   /** Whether the events' times are the file's, and not just their places in it. Known once all batches are read. */
   isTimed(): boolean;
   /** Defined for a history of completions alone, once its only batch is read. */
@@ -75,6 +78,7 @@ export async function openHistory(
     format,
     batches: reader ? importedEvents(filled, reader, notes) : ownEvents(filled, { order }, notes),
     notes: () => [...files.flatMap(({ text }) => text.notes()), ...notes],
+    openConventions: () => reader?.openConventions?.() ?? [],
     isTimed: () => !reader?.unordered && !reader?.isUntimed,
     unordered: () => reader?.unordered,
   };

@@ -9,7 +9,7 @@ import { RequestEchoCheck } from '../../checkers/models/request-echo-check.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
 import { EXECUTED_TWICE_FACT } from '../../checkers/second-execution-advice.js';
 import { worstVerdict } from '../../core/contracts/checker.js';
-import type { RunEvent } from '../../core/history/events.js';
+import type { RunEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { fileOfRun, HISTORY_FILE, recordedFile } from '../../core/reading/recorded-file.js';
@@ -19,7 +19,9 @@ import type { ByteSource } from '../../results/store/sources/source.js';
 import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
 import { type CheckedHistory, noOperationsError } from './checked-history.js';
 import { checkerFor, isTransactional, MODELS, MODELS_WITH_INITIAL, type ModelName } from './history-models.js';
+import { PossibleInitialValue } from './initial-value.js';
 import { NeverSucceeded } from './never-succeeded.js';
+import { type JudgedReading, underEachReading } from './readings.js';
 import { UnjudgedEvents } from './unjudged-events.js';
 import { requireCheckableUnordered, timelessLevel, unorderedNote, withoutOrder } from './unordered-history.js';
 
@@ -98,13 +100,22 @@ async function checkFound({ files, notes }: Found, options: CheckOptions): Promi
     );
   }
   try {
-    const checked = await checkInOrder(files, options);
+    let initial: Value | undefined;
+    const checked = await underEachReading(async (otherwise) => {
+      const reading = await checkInOrder(files, {
+        ...options,
+        otherwise,
+        ...(otherwise.includes('initial') && { initial }),
+      });
+      initial ??= reading.possibleInitial;
+      return reading;
+    });
     return { ...checked, notes: [...notes, ...checked.notes] };
   } catch (error) {
     if (!(error instanceof UnreadableOperation)) throw error;
     // Read the files again to get an error that names the line. The first error knows only the operation's time.
     const { timeUs, what, wayOut } = error;
-    await checkInOrder(files, { ...options, refused: { timeUs, what, wayOut } });
+    await checkInOrder(files, { ...options, otherwise: ['nilRead'], refused: { timeUs, what, wayOut } });
     throw error;
   }
 }
@@ -113,7 +124,7 @@ async function checkFound({ files, notes }: Found, options: CheckOptions): Promi
  * Checks the events in the order of the lines. If their timestamps contradict that order, checks them again, sorted by
  * time.
  */
-async function checkInOrder(files: readonly ByteSource[], options: ReadOptions): Promise<SourcedHistory> {
+async function checkInOrder(files: readonly ByteSource[], options: ReadOptions): Promise<Reading> {
   try {
     return await checkOperations(files, options, 'written');
   } catch (error) {
@@ -122,7 +133,12 @@ async function checkInOrder(files: readonly ByteSource[], options: ReadOptions):
   }
 }
 
-type ReadOptions = CheckOptions & Pick<ImportOptions, 'refused'>;
+type ReadOptions = CheckOptions & Pick<ImportOptions, 'refused' | 'otherwise'>;
+
+interface Reading extends JudgedReading<SourcedHistory> {
+  /** The initial value under the other reading of that convention. */
+  readonly possibleInitial: Value | undefined;
+}
 
 /** Models of numbers that clients add to. */
 const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads', 'monotonic'];
@@ -134,7 +150,7 @@ async function checkOperations(
   files: readonly ByteSource[],
   options: ReadOptions,
   order: RecordOrder,
-): Promise<SourcedHistory> {
+): Promise<Reading> {
   const [{ name } = { name: '' }, ...others] = files;
   const file = others.length === 0 ? name : `${name} and ${count(others.length, 'other')}`;
   const open = () =>
@@ -142,6 +158,8 @@ async function checkOperations(
       order,
       ...(options.format && { format: options.format }),
       ...(options.refused && { refused: options.refused }),
+      ...(options.otherwise && { otherwise: options.otherwise }),
+      ...(options.initial !== undefined && { initial: options.initial }),
       ...options.dialect,
     });
   const history = await open();
@@ -182,6 +200,7 @@ async function checkOperations(
   const requests = new RequestEchoCheck(SUMS.includes(model));
   const unjudged = new UnjudgedEvents(model);
   const neverSucceeded = new NeverSucceeded();
+  const start = initial === undefined && MODELS_WITH_INITIAL.has(model) ? new PossibleInitialValue() : undefined;
   let operations = 0;
   const observe = (events: readonly RunEvent[]) => {
     for (const event of events) {
@@ -190,6 +209,7 @@ async function checkOperations(
       requests.observe(event);
       unjudged.observe(event);
       neverSucceeded.observe(event);
+      start?.observe(event);
     }
   };
   for (const events of sample.splice(0)) observe(events);
@@ -202,7 +222,7 @@ async function checkOperations(
   const concluded = unordered ? withoutOrder(judged, unordered, checker.judgedAs ?? model, isolation) : judged;
   notes.unshift(...history.notes());
   const isUnexplained = concluded.verdict === 'invalid' && !(EXECUTED_TWICE_FACT in concluded.facts);
-  if (isUnexplained && initial === undefined && MODELS_WITH_INITIAL.has(model)) {
+  if (isUnexplained && start) {
     notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);
   }
   if (model === 'bank' && concluded.checker === 'bank-totals') {
@@ -218,7 +238,7 @@ async function checkOperations(
   const checks = [concluded, ...(checker.further?.() ?? []), answers.check, service.check].filter(
     (check) => check !== undefined,
   );
-  return {
+  const checked: SourcedHistory = {
     file,
     verdict: worstVerdict(checks.map(({ verdict }) => verdict)),
     format: history.format,
@@ -229,6 +249,8 @@ async function checkOperations(
     notes,
     source: { kind: 'files', open },
   };
+  const conventions = [...history.openConventions(), start?.convention() ?? []].flat();
+  return { checked, open: conventions, possibleInitial: start?.value };
 }
 
 async function isolationFor([first]: readonly ByteSource[], { isolation }: CheckOptions, notes: string[]) {

@@ -44,6 +44,8 @@ const DIALECT = {
   failedCas: { flag: '--failed-cas', values: ['mismatch', 'nothing'] },
   nilRead: { flag: '--nil-read', values: ['nothing', 'anything'] },
   independent: { flag: '--independent', values: [true, false] },
+  orderBy: { flag: '--order-by', values: ['time', 'lines'] },
+  quotedNumbers: { flag: '--quoted-numbers', values: ['same', 'different'] },
 } as const satisfies Record<keyof DialectOptions, unknown>;
 
 /**

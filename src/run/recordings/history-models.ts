@@ -86,7 +86,7 @@ async function exactCheckerFor(model: ModelName, use: ModelSettings): Promise<Mo
   if (isGuarantee(model)) return guarantee(model, { ...start, assumed, everyFinalRead: true });
   // Without the initial balances, only the total of all accounts can be judged.
   if (model === 'bank' && initial === undefined && !functions.includes('open')) return guarantee('bank-totals');
-  return linearizability({ model, unordered, judge: judgeOnAllCores, initialUnsaid: initial === undefined, ...start });
+  return linearizability({ model, unordered, judge: judgeOnAllCores, isOfFile: true, ...start });
 }
 
 export function isTransactional(model: ModelName): model is TransactionModel {

@@ -60,13 +60,13 @@ describe('EDN maps', () => {
     expect(history.notes.join()).toContain('1 record of the nemesis');
   });
 
-  it('follow Knossos by default: a failed cas did not happen, and a read of nil gives no information', () => {
+  it('follow Knossos in their other reading: a failed cas did not happen, and a read of nil gives no information', () => {
     const text = `
       {:process 0 :type :invoke :f :cas :value [1 2]}
       {:process 0 :type :fail :f :cas :value [1 2]}
       {:process 0 :type :invoke :f :read :value nil}
       {:process 0 :type :ok :f :read :value nil}`;
-    expect(brief(imported(text))).toEqual([
+    expect(brief(imported(text, { otherwise: ['failedCas', 'nilRead'] }))).toEqual([
       invoke(0, 'cas', { value: [1, 2] }),
       fail(0, 'cas', 'failed'),
       invoke(0, 'read'),
@@ -245,7 +245,8 @@ describe('files of one run', () => {
   const log = (front: string) => RUN.map((line) => `${front}${line.replace(/ (?=[:n[])/g, '\t')}\n`).join('');
 
   it('have the same meaning of a failed cas and a read of nil in every format', () => {
-    const expected = brief(imported(maps.join('\n')));
+    const otherwise = ['failedCas', 'nilRead'] as const;
+    const expected = brief(imported(maps.join('\n'), { otherwise }));
     expect(expected[1]).toEqual(fail(0, 'cas', 'failed'));
     expect(expected[3]).toEqual(fail(1, 'read', 'nil-read'));
     for (const front of [
@@ -253,12 +254,12 @@ describe('files of one run', () => {
       '2026-03-02 10:00:00,100{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ',
       'INFO [2026-03-02 10:00:00,100] jepsen worker 0 - jepsen.util ',
     ]) {
-      expect(brief(imported(log(front))), front).toEqual(expected);
+      expect(brief(imported(log(front), { otherwise })), front).toEqual(expected);
     }
   });
 
   it('have another meaning in the logs of 2014', () => {
-    const events = brief(imported(log('INFO  jepsen.util - ')));
+    const events = brief(imported(log('INFO  jepsen.util - '), { otherwise: ['failedCas', 'nilRead'] }));
     expect([events[1], events[3]]).toEqual([fail(0, 'cas', 'cas-mismatch'), ok(1, 'read', null)]);
   });
 });

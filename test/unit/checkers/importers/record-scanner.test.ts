@@ -17,7 +17,7 @@ function read(text: string) {
   try {
     const form = readForm(text, 'edn');
     const column = text.indexOf('{') + 1;
-    const record = form === undefined ? undefined : new RecordReader().read(form, { line: 7, column });
+    const record = form === undefined ? undefined : new RecordReader('edn').read(form, { line: 7, column });
     return typeof record === 'string' ? undefined : record;
   } catch {
     return undefined;

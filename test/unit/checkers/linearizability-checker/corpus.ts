@@ -47,7 +47,8 @@ function pairs(file: string): PairedOperation[] {
   const format = detectFormat(text, file);
   if (format === 'assay') throw new Error(`${file} is none of another tool`);
   const read = (order: RecordOrder) => {
-    const reader = createImporter(format, file, { order });
+    // The published verdicts are those of Knossos's conventions, unless the format has its own.
+    const reader = createImporter(format, file, { order, otherwise: ['nilRead', 'failedCas'] });
     return [...reader.push(text), ...reader.finish()] as OperationEvent[];
   };
   const pairing = new OperationPairer();

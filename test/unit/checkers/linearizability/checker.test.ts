@@ -141,36 +141,31 @@ describe('registers', () => {
 });
 
 describe('the initial value of a register', () => {
-  const judged = async (events: RunEvent[], options: { initial?: number; initialUnsaid?: boolean }) => {
+  const judged = async (events: RunEvent[], options: { initial?: number; isOfFile?: boolean }) => {
     const ordered = events.sort((left, right) => left.timeUs - right.timeUs);
     const [result] = await checkEvents([ordered], [linearizability({ model: 'cas-register', ...options })], 10_000);
     return result;
   };
   const early = (value: number) => [...read(0, 10, 1, value), ...write(20, 30, 2, 5)];
 
-  it('is suggested if it explains the history, and the verdict is then unknown if the value is as common as 0', async () => {
+  it('is suggested if it explains the history', async () => {
     expect(await judged(early(0), {})).toMatchObject({
       verdict: 'invalid',
       summary: expect.stringContaining(
         'With the initial value 0, the history is linearizable: set it with --initial 0.',
       ),
     });
-    expect(await judged(early(0), { initialUnsaid: true })).toMatchObject({
-      verdict: 'unknown',
-      anomalies: [],
-      summary: expect.stringMatching(/^The verdict depends on the initial value\..*--initial 0/),
-    });
     expect((await judged(early(0), { initial: 0 }))?.verdict).toBe('valid');
-    expect((await judged(early(5), { initialUnsaid: true }))?.verdict).toBe('invalid');
+    expect((await judged(early(5), { isOfFile: true }))?.verdict).toBe('invalid');
   });
 
   it('is mentioned in addition to another violation if no client wrote it', async () => {
     const stale = [...early(0), ...read(40, 50, 1, 0)];
-    const result = await judged(stale, { initialUnsaid: true });
+    const result = await judged(stale, { isOfFile: true });
     expect(result?.verdict).toBe('invalid');
     expect(result?.summary).toContain('If the initial value is 0, set it with --initial 0');
     const written = [...read(0, 10, 1, 0), ...write(20, 30, 2, 0), ...write(32, 34, 2, 1), ...read(40, 50, 1, 0)];
-    expect((await judged(written, { initialUnsaid: true }))?.summary).not.toContain('--initial');
+    expect((await judged(written, { isOfFile: true }))?.summary).not.toContain('--initial');
   });
 });
 

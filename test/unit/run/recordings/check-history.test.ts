@@ -89,7 +89,7 @@ describe("checkFile of another tool's history", () => {
 
   it('recognizes format and model, and reports its assumptions', async () => {
     const text = edn('invoke', 0, 'write', '1') + edn('ok', 0, 'write', '1') + read('nil') + read('1');
-    const checked = await foreign(text);
+    const checked = await foreign(text, { dialect: { nilRead: 'anything' } });
     expect(checked).toMatchObject({ verdict: 'valid', format: 'jepsen-edn', model: 'cas-register', operations: 3 });
     expect(checked.notes.join()).toContain('1 read that returned nil');
     expect((await foreign(text, { dialect: { nilRead: 'nothing' } })).verdict).toBe('invalid');

@@ -236,8 +236,8 @@ describe('the initial value', () => {
     const first = txn('[[:r :x nil] [:w :x 1]]', '[[:r :x 0] [:w :x 1]]');
     const then = (found: string) => [first, txn('[[:r :x nil]]', `[[:r :x ${found}]]`)];
     expect(await check(then('1'))).toMatchObject({
-      verdict: 'invalid',
-      notes: expect.stringContaining('--initial was not given'),
+      verdict: 'unknown',
+      says: expect.stringContaining('valid if they hold 0 (--initial 0)'),
     });
     expect((await check(then('1'), { initial: 0 })).verdict).toBe('valid');
     expect((await check(then('1'), { initial: { x: 0 } })).verdict).toBe('valid');
@@ -349,9 +349,10 @@ describe('a key about which there is nothing to judge', () => {
     ['final-reads', sum, ['read', 'nil']],
     ['bank-totals', keyed(1, ['read', 'nil', '{0 5}']), ['transfer', '{:from 0, :to 1, :amount 1}']],
   ])('is counted, and leaves the verdict of %s to the other keys', async (model, judged, idle) => {
-    const { verdict, says } = await check([...judged, ...keyed(2, idle)], { model });
+    const options = { model, dialect: { nilRead: 'anything' } } as const;
+    const { verdict, says } = await check([...judged, ...keyed(2, idle)], options);
     expect([verdict, says]).toEqual(['valid', expect.stringContaining('1 key of 2 had nothing to check: 2.')]);
-    expect((await check(keyed(2, idle), { model })).verdict).toBe('unknown');
+    expect((await check(keyed(2, idle), options)).verdict).toBe('unknown');
   });
 
   it('is not one whose acknowledged elements were never read: they may be lost', async () => {
