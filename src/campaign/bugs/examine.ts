@@ -11,6 +11,7 @@ import { headlineAndStoryOf } from '../changed/one-try.js';
 import { faultsOf, neededFaultOf, neededFaultsOf, needsMetBy, symptomOf } from '../changed/symptoms.js';
 import { withFaultSteps } from '../changed/triggering-situation.js';
 import type { TaskSettings } from '../runs/shrink-queue.js';
+import type { UnshrunkRun } from '../runs/unshrunk-run.js';
 import { attemptToReproduce, readFailingRun } from '../shrink/attempt.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
 import { hasFewSteps, isShortToRead } from '../shrink/size.js';
@@ -52,7 +53,7 @@ export async function shrinkOccurrence(
   const needed = isLong ? undefined : await withNeededFaults(tries, failure, settings);
   const least = needed ?? shrunk;
   const isSettled = !(isLong || tries.isCutShort) || isShortToRead(await readFailingRun(store.open(least.id), failure));
-  const examined = examinedOf(least, least.options as ScheduledRun, failure, settings);
+  const examined = examinedOf(least, least.options as ScheduledRun, failure, settings.record);
   const { shows, alsoShows } = examined.schedule;
   // Shrinking may end at a related rule.
   if (![shows, ...alsoShows].some((each) => sameFailure(each, occurrence.failure)))
@@ -106,14 +107,21 @@ async function withNeededFaults(
 
 async function unshrunk(
   found: RunRecord,
-  { failure, near, fromUs }: Occurrence,
+  occurrence: Occurrence,
   settings: ExaminingSettings,
 ): Promise<ShrunkOccurrence> {
+  const { failure, fromUs } = occurrence;
   const folder = settings.store.open(found.id);
   const whole = await scheduleUntilViolation(folder, failure, fromUs);
   const schedule = found.virtualTime ? await withFaultSteps(whole.schedule, folder, failure) : whole.schedule;
-  const examined = examinedOf(found, { ...whole, schedule }, failure, settings);
-  const faults = faultsOf(schedule).filter((each) => needsMetBy(near).includes(neededFaultOf(each)));
+  return asUnshrunk({ occurrence, record: found, options: { ...whole, schedule } }, settings.record);
+}
+
+/** The schedule of a bug for a run that was not shrunk. Its needs are the faults near the violation. */
+export function asUnshrunk({ occurrence, record, options }: UnshrunkRun, campaign: CampaignRecord): ShrunkOccurrence {
+  const { failure, near } = occurrence;
+  const examined = examinedOf(record, options, failure, campaign);
+  const faults = faultsOf(options.schedule).filter((each) => needsMetBy(near).includes(neededFaultOf(each)));
   return {
     ...examined,
     schedule: { ...examined.schedule, shows: symptomOf(failure, faults), alsoShows: [], isUnshrunk: true },
@@ -124,7 +132,7 @@ function examinedOf(
   run: RunRecord,
   options: ScheduledRun,
   failure: FailureId,
-  { record }: ExaminingSettings,
+  record: CampaignRecord,
 ): ShrunkOccurrence {
   const given = givenOptionsOf(record);
   const others = findingsOf(run.checks)

@@ -18,7 +18,8 @@ import { setupOfSchedule } from '../../run/record/setup.js';
 import { changesBetween } from '../changed/changes.js';
 import { bugsAfterNight } from './after-night.js';
 import { openBugFolder } from './open-folder.js';
-import { historyOf, schedulesAfter } from './record-night.js';
+import { historyOf } from './record-night.js';
+import { schedulesAfter } from './record-schedules.js';
 
 /**
  * The folder as a change sees it: the bugs that occurred in the last night count as accepted. That also makes their match

@@ -5,14 +5,14 @@ import { BUGS_COPY_FOLDER, type BugFolder, pathOfBug, writeBugFolder } from '../
 import type { BugReplay, BugsState, NightlyHistory, NightlyResult } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
-import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { givenOptionsOf } from '../changed/given-options.js';
 import { bugsAfterNight } from './after-night.js';
+import { removeEarlyEntries, withoutEarlyEntries, withUnshrunk } from './early-entries.js';
 import { bisectCommand } from './git.js';
-import { withMigratedSchedules } from './migrations.js';
 import { openBugFolder } from './open-folder.js';
 import { memoryUpdateOf } from './record-memory.js';
+import { schedulesAfter } from './record-schedules.js';
 
 const MOST_NIGHTS = 90;
 
@@ -25,7 +25,8 @@ const MOST_NIGHTS = 90;
  */
 export async function recordNight(own: RunFolder, state: BugsState, judged: () => CampaignRecord): Promise<void> {
   // Another campaign or the user may have changed the folder since this campaign began.
-  const before = await openBugFolder(state.folder, { name: judged().system, formerNames: state.formerNames });
+  const stored = await openBugFolder(state.folder, { name: judged().system, formerNames: state.formerNames });
+  const before = withoutEarlyEntries(stored, state);
   requireFit(before, state);
   const { bugs, ...told } = bugsAfterNight(before, state);
   Object.assign(state, told);
@@ -55,18 +56,12 @@ export async function recordNight(own: RunFolder, state: BugsState, judged: () =
   try {
     writeBugFolder({ ...before, bugs, schedules, history });
     state.nights = nights;
+    removeEarlyEntries(state, bugs);
+    state.entered = undefined;
     memory?.write();
   } finally {
     if (state.news.some(({ fixed }) => !fixed)) writeBugFolder({ path: copy, bugs, schedules, history });
   }
-}
-
-/** The folder's schedules, and those that the campaign has shrunk or migrated. */
-export function schedulesAfter(before: BugFolder, { replays, occurrences }: BugsState): BugFolder['schedules'] {
-  const schedules = withMigratedSchedules(before, replays);
-  for (const { examined } of occurrences)
-    if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
-  return schedules;
 }
 
 export function historyOf(record: CampaignRecord, nights: NightlyResult[]): NightlyHistory {
@@ -100,7 +95,9 @@ export async function mergeBugStates(
     folder: folder.path,
     listed: states.flatMap(({ listed = [] }) => listed),
     replays: [...groupBy(replays, ({ file }) => file).values()].flatMap((alike) => alike.slice(0, 1)),
-    occurrences: parts.flatMap(({ bugs }) => bugs?.occurrences ?? []),
+    // A shard that was killed has not shrunk what it found.
+    occurrences: parts.flatMap(({ bugs }) => (bugs ? withUnshrunk(folder.bugs, bugs) : [])),
+    unshrunk: undefined,
     news: states.flatMap(({ news }) => news),
     unexplained: states.flatMap(({ unexplained }) => unexplained),
   };

@@ -392,7 +392,8 @@ class Loop {
     return !mayKill || search?.without?.includes('kill') ? 'as-it-is' : 'restarting';
   }
 
-  private tell({ failures, headline, steps }: EarlyViolation, request: RunRequest): void {
+  private tell({ failures, headline, steps, unshrunk }: EarlyViolation, request: RunRequest): void {
+    if (unshrunk) this.ledger.keep?.(unshrunk);
     if (this.record.search) this.environment.onFound?.({ failures, headline, steps }, request);
   }
 

@@ -24,6 +24,7 @@ import { executeRun } from '../../run/execution/execute-run.js';
 import { performTrial, type RepeatExecution } from '../../run/execution/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../../run/execution/try-run.js';
 import { runAndCompareBuild } from '../certificate/current-build.js';
+import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
 import { SignsObserver } from '../unusual/observer.js';
 import { coverageOfRun } from './campaign-coverage.js';
 import { limitsForFullRepeat, limitsForLongerCheck } from './determinism-sampler.js';
@@ -40,6 +41,7 @@ import { assessRun, failureOccurrencesIn } from './run-assessment.js';
 import type { RunRequest } from './run-request.js';
 import { type EarlyViolation, isInterrupted, type RunSummary, summaryOfRun } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
+import { unshrunkRunOf } from './unshrunk-run.js';
 import { blameSize, maySizeBeAtFault } from './unstarted-size.js';
 
 const OBSERVERS = {
@@ -144,6 +146,7 @@ async function performOnce(
   const episodes = request.tellsYields ? new EpisodesObserver() : undefined;
   const changed = request.changedFiles && new ChangedFunctionsObserver(request.changedFiles);
   const cameTrue = observes === 'situations' ? new TrueAssertionsObserver() : undefined;
+  const recorder = request.samples && new ScheduleRecorder();
   const onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs) => {
     functions.onFunctions?.(view, firstFaultUs);
     signs.onFunctions(view);
@@ -163,11 +166,15 @@ async function performOnce(
     ...functions.addTo(conclude(record), record, catalogue.systems.get(options.system)),
     ...(record.assertions && cameTrue && { cameTrue: cameTrue.conclude(record) }),
     ...changed?.conclude(),
+    ...(recorder &&
+      record.verdict === 'invalid' && {
+        unshrunk: unshrunkRunOf(record, assessRun(record, request, signal.aborted).occurrences, recorder, request),
+      }),
     ...(record.cases && episodes && { decisivePlaces }),
   });
   const once = {
     ...given,
-    ...joinListeners(listeners, cameTrue, episodes, changed),
+    ...joinListeners(listeners, cameTrue, episodes, changed, recorder && { onEvent: recorder.observe }),
     ...(changed && { onProgramsLoaded: changed.onProgramsLoaded }),
     // Tries repeat one schedule, so their coverage is not worth its cost.
     onFunctions: observes === 'runEvents' ? observer?.onFunctions : onFunctions,
@@ -189,7 +196,10 @@ async function performOnce(
     const tellsAndKeeps = (record: RunRecord): boolean => {
       const reading = assessRun(record, request, signal.aborted);
       if (reading.isKept && record.verdict === 'invalid' && !maySizeBeAtFault(request, record))
-        onViolation?.(violationOf(reading.news, reading.failures));
+        onViolation?.({
+          ...violationOf(reading.news, reading.failures),
+          unshrunk: unshrunkRunOf(record, reading.occurrences, recorder, request),
+        });
       isKept ||= reading.isKept;
       return reading.isKept || reading.isExample;
     };

@@ -34,6 +34,7 @@ import type { WatchedTry } from '../changed/one-try.js';
 import type { RunCostAndCoverage } from './observers/episodes.js';
 import type { InjectionPoint } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
+import type { UnshrunkRun } from './unshrunk-run.js';
 
 /** How a run of a campaign ended. It passes between threads. */
 export interface RunSummary extends Omit<CampaignRun, 'runId'> {
@@ -59,6 +60,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly failureOccurrences?: readonly FailureOccurrence[];
   /** Only if the request has `samples`. */
   readonly occurrences?: readonly Occurrence[];
+  readonly unshrunk?: UnshrunkRun | undefined;
   /** Present only if the run has a folder, or if the request has no `observes`. */
   readonly record?: RunRecord;
   /** What ended the run early, or kept it from starting. */
@@ -118,7 +120,7 @@ export interface RunWithWarning {
 export type FollowUpName = 'forgetting' | 'hiding-term' | 'outvoting' | 'crashing-all' | 'reading';
 
 /** The facts about a violation that are available as soon as it is found. */
-export interface EarlyViolation extends Pick<RunSummary, 'failures' | 'headline'> {
+export interface EarlyViolation extends Pick<RunSummary, 'failures' | 'headline' | 'unshrunk'> {
   /** What its checker tells of it. */
   readonly steps?: readonly string[] | undefined;
 }

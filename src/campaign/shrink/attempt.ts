@@ -112,7 +112,8 @@ export async function readFailingRun(folder: RunFolder, failure: FailureId, from
   return { ...run, scheduled: { ...run.scheduled, schedule: { ...run.scheduled.schedule, revision } } };
 }
 
-function failingRun<Options extends RunOptions>(
+/** @param recorder what has observed all events of the run */
+export function failingRun<Options extends RunOptions>(
   options: Options,
   record: RunRecord,
   failure: FailureId,

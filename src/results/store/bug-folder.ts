@@ -131,6 +131,18 @@ export function writeBugFolder({ path, bugs, schedules, history, isRenamed }: Bu
   });
 }
 
+/** Deletes a bug, unless the user has written into its folder. @throws AssayError if that fails */
+export function removeBug(path: string, name: string): void {
+  const folder = join(path, name);
+  guarded(path, () => {
+    if (!isBug(folder) || readdirSync(folder).some((file) => file !== BUG_FILES.bug && !OWN_SCHEDULE.test(file)))
+      return;
+    // Without this file the folder is no bug, so it is readable wherever this stops.
+    rmSync(join(folder, BUG_FILES.bug));
+    rmSync(folder, { recursive: true });
+  });
+}
+
 async function read(path: string, subfolders: readonly string[]): Promise<BugFolder> {
   const copies = subfolders.map(
     (each): Bug => ({ ...readBug(join(path, each)), ...(dirname(each) !== '.' && { group: dirname(each) }) }),

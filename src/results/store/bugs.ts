@@ -185,6 +185,10 @@ export const bugsStateSchema = momentSchema.extend({
   folder: z.string(),
   replays: z.array(replaySchema),
   occurrences: z.array(occurrenceSchema),
+  /** The occurrences that no entry explained when they were found, each with its whole run as a schedule. Until they are shrunk. */
+  unshrunk: z.array(occurrenceSchema).optional(),
+  /** The names of the entries that the campaign has written before its end. Until that replaces them. */
+  entered: z.array(fileName).optional(),
   news: z.array(newsSchema),
   /** The violations that no entry explains, and that there was no time to examine. */
   unexplained: z.array(z.string()),

@@ -1,3 +1,4 @@
+import { AssayError } from '../../../core/kernel/errors.js';
 import { propertyCountsOf, sumOfProperties } from '../../../results/properties/count.js';
 import { runOfBug } from '../../../results/store/bug-folder.js';
 import {
@@ -18,6 +19,8 @@ import { mayBeBug } from '../../../results/verdict/unknowns.js';
 import { setupOfSchedule } from '../../../run/record/setup.js';
 import { bugsAfterNight } from '../../bugs/after-night.js';
 import { BugShrinkBacklog } from '../../bugs/bug-backlog.js';
+import { withoutEarlyEntries, withUnshrunk, writeEarlyEntries } from '../../bugs/early-entries.js';
+import { asUnshrunk } from '../../bugs/examine.js';
 import { currentCommit } from '../../bugs/git.js';
 import { ScheduleReplay } from '../../bugs/replay-schedule.js';
 import { isDueForShrinking, nightAfter } from '../../bugs/unfinished.js';
@@ -28,6 +31,7 @@ import type { RunRequest } from '../../runs/run-request.js';
 import type { RunSummary } from '../../runs/run-summary.js';
 import { type QueueEnvironment, ShrinkQueue } from '../../runs/shrink-queue.js';
 import { addTime } from '../../runs/stopwatch.js';
+import type { UnshrunkRun } from '../../runs/unshrunk-run.js';
 import { countKnownFailures } from './known-ledger.js';
 import type { RunLedger } from './ledger.js';
 
@@ -43,9 +47,13 @@ const MOST_LATE_SECONDS = 5;
 /** After so many runs have been stored as samples, only a violation of a new name gets another. */
 const MOST_SAMPLES = 16;
 
+/** So many whole schedules wait in the record at most. The same number of violations is shrunk. */
+const MOST_UNSHRUNK = 8;
+
 /** Adds `--bugs` to another ledger: it replays the folder's bugs, and keeps one run for each violation and its faults. */
 export class BugFolderLedger implements RunLedger {
   private readonly state: BugsState;
+  private readonly folder: BugsToPlay;
   private readonly queue: ShrinkQueue | undefined;
   /** Runs that are deleted at the end, unless the record names them then. */
   private readonly stored = new Set<string>();
@@ -53,17 +61,20 @@ export class BugFolderLedger implements RunLedger {
   constructor(
     private readonly inner: RunLedger,
     private readonly record: CampaignRecord,
-    private readonly folder: BugsToPlay,
+    given: BugsToPlay,
     private readonly environment: QueueEnvironment & { readonly pool: Pool },
   ) {
     const earlier = record.bugs;
     const wasEntered = earlier?.nights.some(({ at }) => at === earlier.at);
+    const folder = wasEntered ? given : withoutEarlyEntries(given, earlier ?? {});
+    this.folder = folder;
     this.state = {
       folder: folder.path,
       at: new Date().toISOString(),
       commit: currentCommit(),
       replays: wasEntered ? [] : (earlier?.replays.filter(({ conclusion }) => conclusion === 'occurs') ?? []),
       occurrences: wasEntered ? [] : (earlier?.occurrences ?? []),
+      ...(!wasEntered && { unshrunk: earlier?.unshrunk, entered: earlier?.entered }),
       news: [],
       unexplained: [],
       missing: folder.missing ? [...folder.missing] : earlier?.missing,
@@ -116,6 +127,19 @@ export class BugFolderLedger implements RunLedger {
     return { ...this.inner.prepare(request), samples: this.samples() };
   }
 
+  keep(found: UnshrunkRun): void {
+    const { state, folder } = this;
+    const { unshrunk = [] } = state;
+    const { occurrence } = found;
+    if (!this.queue || unshrunk.length >= MOST_UNSHRUNK || unshrunk.some(({ key }) => key === occurrence.key)) return;
+    const { schedule, options } = asUnshrunk(found, this.record);
+    const all = [...unshrunk, { ...occurrence, examined: { schedule, options } }];
+    const needed = withUnshrunk(folder.bugs, { ...state, unshrunk: all });
+    if (!needed.some(({ examined }) => examined?.schedule === schedule)) return;
+    state.unshrunk = all;
+    this.enterEarly();
+  }
+
   count(run: RunSummary, isReplaced?: boolean): void {
     // This comes first, because the inner ledger deletes a run that the record does not name.
     this.add(run.occurrences ?? [], run.runId);
@@ -130,6 +154,10 @@ export class BugFolderLedger implements RunLedger {
   async settle(): Promise<void> {
     const { store } = this.environment;
     await this.queue?.shrinkAll();
+    // Shrinking needs a stored run, and may fail.
+    this.state.occurrences = withUnshrunk(this.folder.bugs, this.state);
+    this.state.unshrunk = undefined;
+    this.enterEarly();
     // Campaigns enter their nights in the order in which they end.
     this.state.at = new Date().toISOString();
     this.update();
@@ -137,6 +165,17 @@ export class BugFolderLedger implements RunLedger {
     for (const runId of store.names())
       if (this.stored.has(runId) && !needed.includes(runId)) deleteResult(store, runId);
     this.stored.clear();
+  }
+
+  /** Only `merge` writes the folder for shards, and the hunt of a change only reads it. */
+  private enterEarly(): void {
+    if (!this.queue || this.record.shard || this.record.search?.change) return;
+    try {
+      writeEarlyEntries(this.folder, this.state);
+    } catch (error) {
+      // The end of the night writes the folder again, and reports what prevents that.
+      if (!(error instanceof AssayError)) throw error;
+    }
   }
 
   private update(): void {
@@ -194,13 +233,15 @@ export class BugFolderLedger implements RunLedger {
       const isOwn = ({ failure }: Occurrence) =>
         conclusion === 'occurs' && [symptomsOf(bug), renamed].flat().some((own) => matches(own, failure, 'no-worse'));
       const shrinksAgain = isDueForShrinking(schedule, this.night()) && this.queue;
-      for (const { occurrences = [], runId } of invalid)
-        this.add(
-          occurrences
-            .filter((each) => shrinksAgain || !isOwn(each))
-            .map((each) => ({ ...each, key: `${each.key} ${schedule.file}`, tryOf: schedule.file })),
-          runId,
-        );
+      const ofTry = (each: Occurrence): Occurrence => ({
+        ...each,
+        key: `${each.key} ${schedule.file}`,
+        tryOf: schedule.file,
+      });
+      for (const { occurrences = [], runId, unshrunk } of invalid) {
+        this.add(occurrences.filter((each) => shrinksAgain || !isOwn(each)).map(ofTry), runId);
+        if (unshrunk && !isOwn(unshrunk.occurrence)) this.keep({ ...unshrunk, occurrence: ofTry(unshrunk.occurrence) });
+      }
     };
     return { replay, conclude };
   }

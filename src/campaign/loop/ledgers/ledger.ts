@@ -1,5 +1,6 @@
 import type { RunRequest } from '../../runs/run-request.js';
 import type { RunSummary } from '../../runs/run-summary.js';
+import type { UnshrunkRun } from '../../runs/unshrunk-run.js';
 
 /** Enters every run in the campaign's record, whatever the strategy does with it. */
 export interface RunLedger {
@@ -7,6 +8,8 @@ export interface RunLedger {
   begin?(): Promise<boolean>;
   /** Adjusts a request according to the results so far. */
   prepare(request: RunRequest): RunRequest;
+  /** Saves a violation as soon as it is found, before its run is stored or counted. It may come twice. */
+  keep?(found: UnshrunkRun): void;
   /** @param isReplaced whether the next run of its turn `replaces` it */
   count(run: RunSummary, isReplaced?: boolean): void;
   /** Number of the runs so far. */
