@@ -1,11 +1,12 @@
 import { count, enumerated, type Micros } from 'assay/plugin';
 import { MESSAGE_PROPERTIES, type MessageProperty, type PeerMessages } from '../../core/contracts/peer-messages.js';
 import type { Allowance } from '../../core/contracts/trace-specification.js';
-import { namesInType } from './fields.js';
-import type { NameMapping } from './mapping.js';
+import { namesInType, requestOfAnswer } from './fields.js';
+import { type NameMapping, withLines } from './mapping.js';
 import type { RaftGroup } from './raft-group.js';
 import type { Reading } from './reading.js';
 import type { MessageCounts } from './tally.js';
+import type { Translator } from './translator.js';
 import { mayBeOmittedZero } from './unmapped-fields.js';
 
 /** A reason why some properties get no tick. */
@@ -100,6 +101,28 @@ function ofAnswers(groups: readonly RaftGroup[], ofServers: boolean): Doubt[] {
   return [...doubts, { properties: MESSAGE_PROPERTIES, cause: 'some messages could not be read', voids }];
 }
 
+function nameInMapping(type: string, { names }: Translator): string[] {
+  return names.mapping.groups?.some((field) => field.startsWith('type.')) ? namesInType(type).slice(-1) : [type];
+}
+
+/** The likeliest line for a type that was not understood. What only leaders send with content must not be ignored. */
+function lineForType(type: string, translator: Translator): NameMapping {
+  const names = nameInMapping(type, translator);
+  const { types } = translator.others;
+  const asked = requestOfAnswer([...types.keys()], type);
+  const { isOfLeaders, hasContent, hasCommit } = types.get(asked ?? type) ?? {};
+  if (!isOfLeaders) return { ignore: names };
+  if (hasCommit || !hasContent) return { heartbeat: nameInMapping(asked ?? type, translator) };
+  return asked ? { InstallSnapshotResponse: { type: names } } : { InstallSnapshot: { type: names } };
+}
+
+/** The line for the types that may have brought a snapshot: it names the likely one, or else ignores all. */
+function lineForSnapshots(types: readonly string[], translator: Translator): NameMapping | undefined {
+  const lines = types.map((type) => lineForType(type, translator));
+  const ofSnapshots = lines.filter((line) => line.InstallSnapshot ?? line.InstallSnapshotResponse);
+  return ofSnapshots.length > 0 ? withLines({}, ofSnapshots) : types.length > 0 ? { ignore: [...types] } : undefined;
+}
+
 function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: RaftGroup): Doubt[] {
   const { allowed, broken } = trace.evidence();
   const needs = (allowance: Allowance): boolean => allowed.has(allowance);
@@ -108,9 +131,7 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
     if (applies) doubts.push({ properties: [property], cause, ...more });
   };
   for (const [type, { isOfLeaders, hasContent, hasCommit, isOpaque, rival }] of translator.others.types) {
-    const isByType = translator.names.mapping.groups?.some((field) => field.startsWith('type.'));
-    const names = isByType ? namesInType(type).slice(-1) : [type];
-    const line = isOfLeaders && (hasCommit || !hasContent) ? { heartbeat: names } : { ignore: names };
+    const line = lineForType(type, translator);
     const what = `\`${type}\` was not understood, and may ${hasContent ? 'carry or acknowledge entries' : `be ${isOfLeaders ? "a leader's heartbeat" : 'an acknowledgement'}`}`;
     const properties: MessageProperty[] = needs('acknowledgements') || hasCommit ? ['CommitQuorum'] : [];
     if (isOpaque && !/snap/i.test(type)) properties.push('LogMatching');
@@ -120,7 +141,7 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
       rival && isOfLeaders,
       'ElectionSafety',
       `\`${type}\` may be a leader's heartbeat, and was also sent by ${rival}`,
-      { line: { heartbeat: names } },
+      { line: { heartbeat: nameInMapping(type, translator) } },
     );
   }
   add(needs('acknowledgements'), 'CommitQuorum', 'a commit rests on an answer whose outcome or index is unknown');
@@ -155,7 +176,7 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
   });
   const types = [...snapshots.types].slice(0, 3);
   const fetched = `a follower may have fetched a snapshot with ${enumerated(types.map((type) => `\`${type}\``)) || 'traffic that was not understood'}`;
-  add(allowed.has('snapshot'), 'LogMatching', fetched, { line: types.length > 0 ? { ignore: types } : undefined });
+  add(allowed.has('snapshot'), 'LogMatching', fetched, { line: lineForSnapshots(types, translator) });
   const witnesses = [...translator.witnesses.suspected].sort();
   const without = `${enumerated(witnesses)} got entries without their commands, as a witness does`;
   if (witnesses.length > 0)

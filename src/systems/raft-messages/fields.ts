@@ -1,6 +1,7 @@
 import { memoized } from '../../core/kernel/maps.js';
 import { isObject } from '../maelstrom/lines.js';
 import {
+  ANSWERS,
   DEFAULT_NAMES,
   type FieldOf,
   type MappedPart,
@@ -8,6 +9,7 @@ import {
   type MessageKind,
   type NameMapping,
   SERVER_NAMES,
+  SNAPSHOT_KINDS,
 } from './mapping.js';
 
 /** Normalizes a name, so that `prev_log_index`, `prevLogIndex` and `Prev-Log-Index` are equal. */
@@ -74,6 +76,28 @@ export class FieldPath {
 /** A server's type is a path of names, such as `/tablets/7/append`. */
 export const namesInType = memoized((type): readonly string[] => type.split(/[/.:]+/).filter((name) => name !== ''));
 
+/** Whether a mapping's list has the whole type, or one of its names. */
+export function isAmong(list: readonly string[] | undefined, type: unknown): boolean {
+  if (list === undefined || typeof type !== 'string') return false;
+  const names = plainNamesOf(type);
+  return list.some((name) => names.includes(normalizeName(name)));
+}
+
+const plainNamesOf = memoized((type) => [type, ...namesInType(type)].map(normalizeName));
+
+/** The request of the list after which this type is named, as `pingReply` is after `ping`. */
+export function requestOfAnswer(list: readonly string[] | undefined, type: unknown): string | undefined {
+  if (list === undefined || typeof type !== 'string') return undefined;
+  const stems = stemsOf(type);
+  return list.find((name) => stems.includes(normalizeName(name).replace(/(req|request|args)$/, '')));
+}
+
+const stemsOf = memoized((type) =>
+  plainNamesOf(type).flatMap((name) =>
+    ANSWERS.map(normalizeName).flatMap((end) => (name.endsWith(end) ? name.slice(0, -end.length) : [])),
+  ),
+);
+
 /** Finds Raft's types and fields in a node's messages. */
 export class FieldFinder {
   /** The fields in the user's mapping that have not occurred in any message so far: "AppendEntries.leaderCommit". */
@@ -89,18 +113,20 @@ export class FieldFinder {
     readonly ofServers = false,
   ) {
     const ofGroups = (mapping.groups ?? []).map((path) => new FieldPath(path));
-    for (const part of [...MESSAGE_KINDS, 'entry'] as const) {
+    for (const part of [...MESSAGE_KINDS, ...SNAPSHOT_KINDS, 'entry'] as const) {
       const given: Readonly<Record<string, readonly string[] | undefined>> = mapping[part] ?? {};
       const more: Readonly<Record<string, readonly string[]>> = (ofServers && SERVER_NAMES[part]) || {};
       const usual = Object.entries(DEFAULT_NAMES[part]).map(([field, all]) => [field, all.concat(more[field] ?? [])]);
       const { type = [], ...fields } = { ...Object.fromEntries(usual), ...given } as Record<string, readonly string[]>;
-      if (part !== 'entry') for (const name of type) this.kinds.set(normalizeName(name), [...this.kindsOf(name), part]);
+      const kind = MESSAGE_KINDS.find((each) => each === part);
+      if (kind) for (const name of type) this.kinds.set(normalizeName(name), [...this.kindsOf(name), kind]);
       const paths = Object.entries(fields).map(
         ([field, all]) => [field, all.map((path) => new FieldPath(path))] as const,
       );
       this.paths.set(part, new Map(paths));
       this.known.set(part, new Set([...paths.flatMap(([, all]) => all), ...ofGroups].flatMap(({ names }) => names)));
-      // `preVote` is never reported as unused, because a run may have no pre-vote.
+      // A run may have no snapshot and no pre-vote, so their fields are never reported as unused.
+      if (!kind && part !== 'entry') continue;
       for (const field in given) if (field !== 'type' && field !== 'preVote') this.unused.add(`${part}.${field}`);
     }
     this.termPaths = MESSAGE_KINDS.flatMap((kind) => this.paths.get(kind)?.get('term') ?? []);
@@ -110,7 +136,8 @@ export class FieldFinder {
   unwrap(body: Readonly<Record<string, unknown>>): Fields {
     let fields = fieldsOf(body);
     // A snapshot has the term of its last entry in an inner object.
-    const mayWrap = (name: string) => WRAPPERS.includes(name) || !/snap/i.test(String(body.type));
+    const mayWrap = (name: string) =>
+      WRAPPERS.includes(name) || !(/snap/i.test(String(body.type)) || this.isMappedSnapshot(body.type));
     for (let level = fields, depth = 0; depth < MOST_ENVELOPES; depth++) {
       const inner = this.wrapped(level, mayWrap);
       if (inner === undefined) break;
@@ -148,6 +175,12 @@ export class FieldFinder {
 
   private hasTerm(fields: Fields): boolean {
     return fields.has('term') || this.termPaths.some((path) => path.read(fields) !== undefined);
+  }
+
+  /** Whether the mapping says that this type is a snapshot. */
+  isMappedSnapshot(type: unknown): boolean {
+    const { InstallSnapshot: mapped } = this.mapping;
+    return mapped !== undefined && (mapped.type ? isAmong(mapped.type, type) : /snap/i.test(String(type)));
   }
 
   /** The kinds of Raft message that this type may stand for. A request and its response may share a type. */

@@ -5,6 +5,10 @@ import { isObject } from '../maelstrom/lines.js';
 export const MESSAGE_KINDS = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
+/** The messages of a snapshot's transfer. A server need not have them. */
+export const SNAPSHOT_KINDS = ['InstallSnapshot', 'InstallSnapshotResponse'] as const;
+export type SnapshotKind = (typeof SNAPSHOT_KINDS)[number];
+
 const names = z
   .union([z.string().min(1), z.array(z.string().min(1)).min(1)], 'give a name, or a list of names')
   .transform((given) => [given].flat())
@@ -32,10 +36,17 @@ const mappingSchema = z.strictObject({
     })
     .optional(),
   AppendEntriesResponse: z.strictObject({ type: names, term: names, success: names, matchIndex: names }).optional(),
+  InstallSnapshot: z
+    .strictObject({ type: names, term: names, lastIncludedIndex: names, lastIncludedTerm: names })
+    .optional(),
+  InstallSnapshotResponse: z
+    .strictObject({ type: names, term: names, lastIncludedIndex: names, installed: names })
+    .optional(),
   entry: z.strictObject({ term: names, command: names }).optional(),
   firstIndex: z.int('give the index of the first real entry: 0, 1 or 2').min(0).max(2).optional(),
   commitIsLength: z.boolean().optional(),
   heartbeat: names,
+  heartbeatResponse: names,
   ignore: names,
   // An adapter gives these four beside its `mapping`.
   groups: z.union([names, z.tuple([]).transform((): string[] => [])]).optional(),
@@ -50,7 +61,7 @@ const mappingSchema = z.strictObject({
 
 /** How to read a node's messages: its names where they differ from {@link DEFAULT_NAMES}, and its variant of Raft. */
 export type NameMapping = z.output<typeof mappingSchema>;
-export type MappedPart = MessageKind | 'entry';
+export type MappedPart = MessageKind | SnapshotKind | 'entry';
 export type FieldOf<Name extends MappedPart> = Name extends MappedPart ? keyof NonNullable<NameMapping[Name]> : never;
 
 /** The mapping of Maelstrom's Raft tutorial. */
@@ -61,7 +72,8 @@ const preVote = ['pre_vote', 'is_pre_vote', 'pre', 'is_pre'];
 const suffixed = (stems: readonly string[], ends: readonly string[]) =>
   stems.flatMap((stem) => ends.flatMap((end) => [`${stem}${end}`, `raft_${stem}${end}`]));
 const ASKS = ['', '_req', '_request', '_rpc', '_args'];
-const ANSWERS = ['_res', '_ok', '_response', '_reply', '_result', '_resp', '_rsp', '_ack'];
+/** What nodes add to the type of a request to name its answer. */
+export const ANSWERS = ['_res', '_ok', '_response', '_reply', '_result', '_resp', '_rsp', '_ack'];
 
 /**
  * The accepted names for each type and field: first the tutorial's, then variants from nodes that follow the tutorial
@@ -95,6 +107,14 @@ export const DEFAULT_NAMES: { readonly [Name in MappedPart]: Readonly<Record<Fie
     success: ['success', 'ok'],
     matchIndex: ['match_index', 'match_idx', 'matched_index', 'match'],
   },
+  // Without a mapping, any type with `snap` in its name may be a snapshot: see `other-messages.ts`.
+  InstallSnapshot: {
+    type: [],
+    term: [],
+    lastIncludedIndex: ['last_included_index'],
+    lastIncludedTerm: [],
+  },
+  InstallSnapshotResponse: { type: [], term: [], lastIncludedIndex: [], installed: [] },
   entry: { term: ['term'], command: [] },
 };
 

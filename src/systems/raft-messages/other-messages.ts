@@ -1,19 +1,22 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
-import { getOrAdd, memoized } from '../../core/kernel/maps.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import {
   type FieldFinder,
   type Fields,
   inspected,
+  isAmong,
   namesInType,
   normalizeName,
+  requestOfAnswer,
   UnreadableMessage,
   wholeNumberIn,
 } from './fields.js';
 import type { IndexConverter } from './indexes.js';
 import { MESSAGE_KINDS } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
+import { SnapshotMessages } from './snapshot-messages.js';
 import type { UnmappedFields } from './unmapped-fields.js';
 
 const MOST = { types: 50, terms: 1000, text: 64, members: 9 };
@@ -62,12 +65,15 @@ export class OtherMessages {
   private hasAsked = false;
   private readonly terms = new Map<number, { readonly candidates: Set<NodeId>; leader?: NodeId; sender?: NodeId }>();
   private readonly ledTerms = new Map<NodeId, number>();
+  private readonly snapshots: SnapshotMessages;
 
   constructor(
     private readonly names: FieldFinder,
     private readonly indexes: IndexConverter,
     private readonly unmapped: UnmappedFields,
-  ) {}
+  ) {
+    this.snapshots = new SnapshotMessages(names, indexes);
+  }
 
   noteRequest(envelope: TrackedMessage, { type, term }: PartialMessage): void {
     const known = this.termOf(term);
@@ -93,29 +99,34 @@ export class OtherMessages {
   }
 
   isDeclared({ body }: TrackedMessage): boolean {
-    const { heartbeat, ignore } = this.names.mapping;
-    return isAmong(heartbeat, body.type) || isAmong(ignore, body.type);
+    const { heartbeat, heartbeatResponse, ignore } = this.names.mapping;
+    return [heartbeat, heartbeatResponse, ignore].some((list) => isAmong(list, body.type));
   }
 
   /** @param hasOwnName whether a mapping can name its type, without taking any of Raft's messages for it */
   read(
     envelope: TrackedMessage,
     fields: Fields,
-    asked: OtherRequest | undefined,
+    paired: OtherRequest | undefined,
     hasOwnName: boolean,
   ): PartialMessage | undefined {
     const { names, indexes } = this;
     const { writer, dest, body } = envelope;
+    const asked = paired ?? this.askedByName(body.type);
     const type = asked?.type ?? String(body.type ?? 'no type');
-    const isDeclared = isAmong(names.mapping.heartbeat, type);
+    const isDeclared = isAmong(names.mapping.heartbeat, type) || isAmong(names.mapping.heartbeatResponse, body.type);
     const ignores =
       asked?.isIgnored ||
       isAmong(names.mapping.ignore, body.type) ||
       this.isFailure(body.type, fields) ||
       (!isDeclared && isNamedLike(type, TIMEOUT_NOW_ANSWER));
     if (isDeclared && !ignores) this.requireNumbers(fields);
-    const isSnapshot = names.ofServers && /snap/i.test(type);
-    const given = MESSAGE_KINDS.map((kind) => this.number(fields, kind, 'term')).find((each) => each !== undefined);
+    const isSnapshotAnswer = isAmong(names.mapping.InstallSnapshotResponse?.type, body.type);
+    const isMappedSnapshot = !isDeclared && (isSnapshotAnswer || names.isMappedSnapshot(type));
+    const isSnapshot = isMappedSnapshot || (names.ofServers && /snap/i.test(type));
+    const given =
+      (isMappedSnapshot ? this.snapshots.term(fields) : undefined) ??
+      MESSAGE_KINDS.map((kind) => this.number(fields, kind, 'term')).find((each) => each !== undefined);
     // A server may send a snapshot as plain bytes.
     const term = given ?? (isSnapshot && !asked ? this.ledTerms.get(writer) : undefined);
     if (!ignores && !isDeclared && isTimeoutNow(type)) {
@@ -129,6 +140,12 @@ export class OtherMessages {
     }
     const known = this.termOf(term);
     const isAnswer = asked !== undefined || Boolean(body.in_reply_to);
+    if (isMappedSnapshot) {
+      // A request and its answer may have the same type.
+      const isRequest = !isAnswer && names.isMappedSnapshot(type) && (known.leader ?? writer) === writer;
+      if (isRequest) this.asks(envelope, { type, isHeartbeat: false });
+      return isRequest ? this.snapshots.request(fields, term) : this.snapshots.response(fields, term);
+    }
     const isLeader = !isAnswer && (isDeclared || known.leader === writer);
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasData = /snap/i.test(type) || this.unmapped.hasAny(fields, 'RequestVote', holdsData);
@@ -163,11 +180,18 @@ export class OtherMessages {
     this.unexplained = type;
     const other = this.types.get(type);
     if (other) other.isOpaque = true;
-    // A snapshot without further entries explains an acknowledgement only up to its own end.
-    const end = Number(fields.get('lastincludedindex') ?? Number.NaN) + indexes.shift;
-    const hasEntries = [...fields.values()].some((value) => Array.isArray(value) && value.some(isObject));
-    const isPlain = isSnapshot && !isAnswer && Number.isSafeInteger(end) && end > 0 && !hasEntries;
-    return isPlain ? { type: 'InstallSnapshot', term, lastIncludedIndex: end } : { type: 'Other', term };
+    const snapshot = isSnapshot && !isAnswer ? this.snapshots.request(fields, term) : undefined;
+    return snapshot?.lastIncludedIndex === undefined ? { type: 'Other', term } : snapshot;
+  }
+
+  /** The request that the mapping or the name of this type says that it answers. Not every format pairs the two. */
+  private askedByName(type: unknown): OtherRequest | undefined {
+    const { heartbeat, heartbeatResponse, ignore, InstallSnapshot } = this.names.mapping;
+    const beat = isAmong(heartbeatResponse, type) ? String(type) : requestOfAnswer(heartbeat, type);
+    if (beat !== undefined) return { type: beat, isHeartbeat: true };
+    const ignored = requestOfAnswer(ignore, type);
+    const other = ignored ?? requestOfAnswer(InstallSnapshot?.type, type);
+    return other === undefined ? undefined : { type: other, isHeartbeat: false, isIgnored: ignored !== undefined };
   }
 
   asks({ writer, dest, body }: TrackedMessage, request: OtherRequest | 'raft'): void {
@@ -208,15 +232,6 @@ function isNamedLike(type: string, name: RegExp): boolean {
 export function isTimeoutNow(type: string): boolean {
   return /timeout/i.test(type) && isNamedLike(type, TIMEOUT_NOW);
 }
-
-/** Whether a mapping's list has the whole type, or one of its names. */
-function isAmong(list: readonly string[] | undefined, type: unknown): boolean {
-  if (list === undefined || typeof type !== 'string') return false;
-  const names = plainNamesOf(type);
-  return list.some((name) => names.includes(normalizeName(name)));
-}
-
-const plainNamesOf = memoized((type) => [type, ...namesInType(type)].map(normalizeName));
 
 function holdsData(value: unknown): boolean {
   if (typeof value === 'string') return value.length > MOST.text;

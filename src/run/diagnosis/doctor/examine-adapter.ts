@@ -223,7 +223,8 @@ async function examineCluster(
   // Some crashes show only in the logs, which a backend reads when it stops.
   if (troubles[0]) failure ??= { name: 'stop', ...failed(troubles[0], undefined) };
   const ofMessages = failure ? undefined : messages?.conclude();
-  if (ofMessages) report({ name: 'messages', ...ofMessages });
+  if (ofMessages?.result === 'failed') failure = { name: 'messages', ...ofMessages };
+  else if (ofMessages) report({ name: 'messages', ...ofMessages });
   return { tried, failure, endUs };
 }
 

@@ -9,7 +9,7 @@ import {
   type PeerTraffic,
 } from '../../../core/contracts/peer-messages.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
-import { messageOf } from '../../../core/kernel/errors.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
@@ -29,7 +29,7 @@ import { Translator } from '../../../systems/raft-messages/translator.js';
 import { fileOf, isUsersPlugin } from '../../catalogue/plugin-files.js';
 import type { RunPlan } from '../../plan/plan-run.js';
 import { checkFacts, type RecordedTraffic, suggestFacts } from './facts-advice.js';
-import { ok, type StepResult, skipped, warning } from './step.js';
+import { failed, ok, type StepResult, skipped, warning } from './step.js';
 
 const MOST = { bytes: 4 * 2 ** 20, events: 10_000, types: 8, known: 200, protos: 20, rounds: 5 };
 const MANUAL = '`assay docs peer-messages`';
@@ -41,6 +41,8 @@ interface Reading {
   readonly judged: number;
   /** Why a run would not check all properties. */
   readonly unread: string | undefined;
+  /** Set if runs would refuse the adapter's line. */
+  readonly refusal?: AssayError;
   /** What leaves a property in doubt, as far as the traffic suggests a line that settles it. */
   readonly doubts: readonly Doubt[];
   /** The first message of each type that has fields, with the kind that they suggest. */
@@ -88,7 +90,8 @@ export class MessagesStep {
     const given = this.plan.system.peerMessages?.(this.plan.systemOptions);
     if (!given) return this.bytes > 0 ? this.suggest() : undefined;
     if (given.facts) return checkFacts({ ...given, facts: given.facts }, this.recorded);
-    const { judged, unread, types } = this.read(given);
+    const { judged, unread, types, refusal } = this.read(given);
+    if (refusal) return failed(refusal.message, refusal.wayOut);
     const { causes, settled } = this.settle(given);
     const read = `read ${count(judged, 'message')} of Raft between the servers`;
     const advice = `If that is so, change the adapter's line to:\n${lineOf(settled, this.adapterFolder)}`;
@@ -227,7 +230,14 @@ export class MessagesStep {
       const ports = given.ports === 'all' ? [] : (given.ports ?? this.usualPorts ?? []);
       reader = new PeerReader({ nodes, decoder, mapping, ports, mayHaveForgotten: () => true });
     } catch (error) {
-      return { given, types, judged: 0, unread: messageOf(error), doubts: [] };
+      return {
+        given,
+        types,
+        judged: 0,
+        unread: messageOf(error),
+        doubts: [],
+        ...(error instanceof AssayError && { refusal: error }),
+      };
     }
     for (const [timeUs, traffic] of this.traffic) reader.observe(timeUs, traffic);
     const { check, doubts } = reader.examine();

@@ -206,6 +206,14 @@ describe('the commit of a refused entry', () => {
   });
 });
 
+it("advises to name a leader's message with data as a snapshot, and not to ignore it", () => {
+  const servers = new Servers().vote('n0', 'n1', 1, [0, 0]).append('n0', 'n1', 1, [0, 0], ['a'], 0);
+  servers.call('n0', 'n2', 'Dump', { term: 1, bytes: 'x'.repeat(100) }, { term: 1 });
+  expect(servers.append('n0', 'n1', 1, [1, 1], ['b'], 1).row('Log Matching')).toContain(
+    "`mapping: { InstallSnapshot: { type: 'Dump' } }`",
+  );
+});
+
 it('a commit index that begins at 1 earns a tick only if it is right as an index too', () => {
   const play = (ahead: number, mapping = {}) => {
     const servers = new Servers({ mapping }).vote('n0', 'n1', 2, [1, 1]).append('n0', 'n1', 2, [1, 1], ['a'], 1);

@@ -115,3 +115,58 @@ describe("a server's entries", () => {
     expect(last).toMatchObject({ prevLogIndex: 2, entries: [{ digest: digestOf({ Command: 3 }) }] });
   });
 });
+
+describe('a mapping of snapshots and heartbeats', () => {
+  /** As `translated`, for a format that does not pair messages. Each has its writer. */
+  function unpaired(mapping: object, ...bodies: (readonly ['n1' | 'n2', Body])[]) {
+    const translator = new Translator(['n1', 'n2'], checkedMapping(mapping, 'test'), true);
+    const messages = [['n1', { type: 'AppendEntries', ...append }] as const, ...bodies].map(([src, body], id) =>
+      translator.sent({ id, writer: src, src, dest: src === 'n1' ? 'n2' : 'n1', body }),
+    );
+    return {
+      messages: messages.slice(1),
+      unknown: [...translator.others.types.keys()],
+      unused: translator.names.unused,
+    };
+  }
+  const InstallSnapshot = { type: 'dump', lastIncludedIndex: 'last.index', lastIncludedTerm: 'last.term' };
+  const dump = { type: 'dump', term: 1, last: { index: 9, term: 1 }, bytes: 'x'.repeat(100) };
+
+  it('reads each part of a snapshot, and takes only the last answer for an acknowledgement', () => {
+    const InstallSnapshotResponse = { type: 'stored', lastIncludedIndex: 'upTo', installed: 'done' };
+    const { messages, unknown } = unpaired(
+      { InstallSnapshot, InstallSnapshotResponse },
+      ['n1', dump],
+      ['n2', { type: 'stored', term: 1 }],
+      ['n2', { type: 'stored', term: 1, upTo: 9, done: true }],
+    );
+    expect(unknown).toEqual([]);
+    expect(messages).toEqual([
+      { type: 'InstallSnapshot', term: 1, lastIncludedIndex: 9, lastIncludedTerm: 1 },
+      { type: 'InstallSnapshotResponse', term: 1, installed: false },
+      { type: 'InstallSnapshotResponse', term: 1, lastIncludedIndex: 9, installed: true },
+    ]);
+  });
+
+  it.each(['dumpReply', 'dump'])('knows %s from a follower as the answer to the snapshot', (type) => {
+    const { messages } = unpaired({ InstallSnapshot }, ['n1', dump], ['n2', { type, term: 1 }]);
+    expect(messages[1]).toEqual({ type: 'InstallSnapshotResponse', term: 1 });
+  });
+
+  it('does not miss the fields of a snapshot in a run without one', () => {
+    expect([...unpaired({ InstallSnapshot }).unused]).toEqual([]);
+  });
+
+  it.each([
+    ['pingReply', {}],
+    ['pingReply', { heartbeat: ['ping', 'pingReply'] }],
+    ['pong', { heartbeatResponse: 'pong' }],
+  ])('knows %s with %j as the answer to a heartbeat', (type, more) => {
+    const { messages, unknown } = unpaired(
+      { heartbeat: 'ping', ...more },
+      ['n1', { type: 'ping', term: 1 }],
+      ['n2', { type, term: 1, seat: 1 }],
+    );
+    expect([messages.map((each) => each?.type), unknown]).toEqual([['AppendEntries', undefined], []]);
+  });
+});

@@ -98,6 +98,18 @@ describe("the doctor's step for the messages between servers", () => {
     expect(await under('net-rpc')).toMatch(/^ok read 5 messages of Raft/);
     expect(await under('json-http')).toMatch(/^warning Raft's properties would not be checked: .*could not be read/);
   });
+
+  it('fails on a mapping that runs refuse, and recommends no line with it', async () => {
+    const under = (mapping: Record<string, { type: string }>) =>
+      printed(
+        { 7000: OWN_NAMES },
+        catalogueOf({ ...REGISTERS, observation: { peerMessages: { decoder: 'json-lines', ports: 'all', mapping } } }),
+      );
+    const refused = await under({ Snapshot: { type: 'dump' } });
+    expect(refused).toMatch(/^failed .* has the unknown field Snapshot\n.*InstallSnapshot/);
+    expect(refused).not.toContain('observation:');
+    expect(await under({ InstallSnapshot: { type: 'dump' } })).toMatch(/^warning .*InstallSnapshot: { type: 'dump' }/s);
+  });
 });
 
 describe("the doctor's step for another quorum protocol", () => {
