@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { assay, sendSignal, temporaryFolder } from '../support/program.js';
@@ -24,10 +24,15 @@ it('a hunt that is killed has stored the violation that it printed', async () =>
   expect(existsSync(join(results, failures[0].smallest.runId, 'report.html'))).toBe(true);
 });
 
-it('and enters it into its folder of bugs when it is resumed', async () => {
+it('and has entered it into its folder of bugs, where the next night or its resumption shrinks it', async () => {
   const folder = temporaryFolder();
   await killedAtFirstFind(folder, ['--bugs', 'bugs']);
-  const { exitCode } = await assay(folder, 'hunt raft --resume latest --runs 1 --jobs 1'.split(' '));
-  expect(exitCode).toBe(1);
-  expect(readdirSync(join(folder, 'bugs'))).toContainEqual(expect.stringMatching(/^stale-read/));
+  cpSync(join(folder, 'bugs'), join(folder, 'copy'), { recursive: true });
+  const after = async (bugs: string, command: string) => {
+    const { exitCode, stdout } = await assay(folder, `${command} --runs 1 --jobs 1`.split(' '));
+    const entries = readdirSync(join(folder, bugs)).filter((name) => name.startsWith('stale-read'));
+    return [exitCode, /Bugs: (.*)\./.exec(stdout)?.[1], entries.length];
+  };
+  expect(await after('bugs', 'hunt raft --resume latest')).toEqual([1, '1 new', 1]);
+  expect(await after('copy', 'hunt raft --reads follower --seed 2 --bugs copy')).toEqual([1, '1 open', 1]);
 });

@@ -55,8 +55,7 @@ const OF_2014: DialectOptions = { failedCas: 'mismatch', nilRead: 'nothing' };
 /** Decides the dialect of a history from its first records and the user's choices. */
 export function dialectOf(head: readonly HistoryRecord[], options: DialectOptions = {}, hasKeys = false): Dialect {
   const meaning = head.some(({ of2014 }) => of2014) ? OF_2014 : {};
-  const { independent = looksIndependent(head, hasKeys), failedCas, nilRead, orderBy, quotedNumbers } = options;
-  return { independent, ...meaning, ...withoutUndefined({ failedCas, nilRead, orderBy, quotedNumbers }) };
+  return { independent: looksIndependent(head, hasKeys), ...meaning, ...withoutUndefined(options) };
 }
 
 /**

@@ -105,7 +105,7 @@ async function checkFound({ files, notes }: Found, options: CheckOptions): Promi
       const reading = await checkInOrder(files, {
         ...options,
         otherwise,
-        ...(otherwise.includes('initial') && { initial }),
+        ...(otherwise.includes('initial') && initial !== undefined && { initial }),
       });
       initial ??= reading.possibleInitial;
       return reading;

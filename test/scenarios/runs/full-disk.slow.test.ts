@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { AssayError } from '../../../src/core/kernel/errors.js';
+import { readBugFolder } from '../../../src/results/store/bug-folder.js';
 import { LineWriter, ResultsStore, RunFolder } from '../../../src/results/store/results.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execution/execute-run.js';
@@ -76,4 +77,16 @@ describe('a disk that becomes full', () => {
     );
     expect(found).toEqual(['no-space', 'invalid no-space']);
   });
+});
+
+it('a bug enters its folder although the full disk has room for no run', async () => {
+  const path = temporaryFolder();
+  const bugs = await readBugFolder(path);
+  const store = new ResultsStore(temporaryFolder());
+  const pool = new RunPool(0, catalogue);
+  const environment = { catalogue, store, signal, pool, bugs, runs: 20, onBegun: () => void fillDisk(0) };
+  const options = { system: 'raft', systemOptions: { reads: 'follower' }, nodes: 3, seed: 1 };
+  const { record, error } = await hunt(options, environment);
+  expect([record.bugs?.verdict, error]).toMatchObject(['invalid', { code: 'no-space' }]);
+  expect((await readBugFolder(path)).bugs).toMatchObject([{ state: 'new', schedules: [{ isUnshrunk: true }] }]);
 });
