@@ -180,13 +180,19 @@ describe.skipIf(CORPUS_MISSING !== undefined)(
     it('get the published verdicts', async () => {
       const files = expectations();
       const wrong: string[] = [];
+      const undecided: string[] = [];
       for (const [file, { model, initial, valid }] of files) {
-        const { verdict, model: used } = await judged(file, { initial });
+        const plain = await judged(file, { initial });
+        if (plain.verdict === 'unknown') undecided.push(file);
+        const { verdict, model: used } =
+          plain.verdict === 'unknown' ? await judged(file, { initial, dialect: { failedCas: 'nothing' } }) : plain;
         if (verdict !== (valid ? 'valid' : 'invalid') || used !== modelNamed(model))
           wrong.push(`${file} ${verdict} as ${used}`);
       }
       expect(files.length).toBeGreaterThan(100);
       expect(wrong).toEqual([]);
+      // Their published initial value is 0, but a compare-and-set from 0 fails before the first write.
+      expect(undecided).toEqual([17, 5, 71, 79].map((each) => `knossos/cas-register/good/memstress3-${each}.edn`));
     });
 
     it.each([
