@@ -27,9 +27,16 @@ export function nextRun(options: RunOptions, record: RunRecord, earlier: readonl
   if (!why || mayBeBug(why) || !mayRepeat(why, { virtualTime: record.virtualTime === true })) return undefined;
   // A scenario has its own length.
   if (hasScriptedScenarios(options) || record.cases) return undefined;
+  const lack = lackOf(record);
+  if (lack !== undefined && (lack !== CLIENTS_THAT_KEEP_UP || record.virtualTime)) return undefined;
   if (why.reason === 'thin-evidence') return longerRun(options, record, earlier.at(-1));
   const repeats = earlier.filter((each) => unknownReasonOf(each)?.reason === why.reason).length;
   return repeats < (MOST_REPEATS[why.reason] ?? 0) ? options : undefined;
+}
+
+/** What more time alone would not give the run. */
+function lackOf({ checks }: RunRecord): unknown {
+  return checks.map(({ facts }) => facts[NEEDS_MORE_THAN_TIME_FACT]).find((each) => each !== undefined);
 }
 
 /** The same run with twice the time limit. */
@@ -38,9 +45,7 @@ function longerRun(options: RunOptions, record: RunRecord, shorter: RunRecord | 
   const isGaining = served < LEAST_DURING_FAULTS && served > (shorter?.counts.okDuringFaults ?? 0);
   if (options.timeLimitMs >= LONG_ENOUGH_MS && !isGaining) return undefined;
   const timeLimitMs = Math.max(SHORTEST_MS, 2 * options.timeLimitMs);
-  const lack = record.checks.map(({ facts }) => facts[NEEDS_MORE_THAN_TIME_FACT]).find((each) => each !== undefined);
-  if (lack === undefined) return { ...options, timeLimitMs };
-  if (lack !== CLIENTS_THAT_KEEP_UP || record.virtualTime) return undefined;
+  if (lackOf(record) === undefined) return { ...options, timeLimitMs };
   // In real time, the machine sets the pace. The same operations are spread over the longer time, so as many must succeed.
   const rate = Math.ceil((1000 * (ok + fail + info + shed)) / timeLimitMs);
   return { ...options, timeLimitMs, rate: Math.min(options.rate, rate) };

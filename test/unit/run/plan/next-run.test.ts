@@ -33,6 +33,11 @@ it.each([
   expect(repeats).toHaveLength(times);
 });
 
+it('does not repeat a run that would lack the same again', () => {
+  const facts = { [NEEDS_MORE_THAN_TIME_FACT]: 'a successful operation' };
+  expect(nextRun(OPTIONS, unknownRun({ reason: 'probe-failed', facts }), [])).toBeUndefined();
+});
+
 it('repeats neither a failed probe in virtual time, nor a run that may have missed a violation', () => {
   expect(nextRun(OPTIONS, unknownRun({ reason: 'probe-failed' }, { virtualTime: true }), [])).toBeUndefined();
   expect(nextRun(OPTIONS, unknownRun({ reason: 'overloaded', isSafety: true }), [])).toBeUndefined();
