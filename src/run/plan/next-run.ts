@@ -46,7 +46,7 @@ function longerRun(options: RunOptions, record: RunRecord, shorter: RunRecord | 
   if (options.timeLimitMs >= LONG_ENOUGH_MS && !isGaining) return undefined;
   const timeLimitMs = Math.max(SHORTEST_MS, 2 * options.timeLimitMs);
   if (lackOf(record) === undefined) return { ...options, timeLimitMs };
-  // In real time, the machine sets the pace. The same operations are spread over the longer time, so as many must succeed.
+  // In real time, the machine sets the pace. The same operations are spread over the longer time, so about as many must succeed.
   const rate = Math.ceil((1000 * (ok + fail + info + shed)) / timeLimitMs);
   return { ...options, timeLimitMs, rate: Math.min(options.rate, rate) };
 }
