@@ -8,7 +8,7 @@ import { AssayError } from '../core/kernel/errors.js';
 import { hash32 } from '../core/kernel/hash.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
-import { caseLines, describeSuite } from '../results/words/describe-suite.js';
+import { caseLines, describeDepartures, describeSuite } from '../results/words/describe-suite.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { planRun } from '../run/plan/plan-run.js';
 import type { ConformanceCase } from '../scenarios/conformance/index.js';
@@ -66,6 +66,7 @@ export async function performCases(
   session.exitCode = WORST_FIRST.find((code) => codes.includes(code)) ?? EXIT.valid;
   session.print(['', ...caseLines(suite.state, { hasRules: isSingle })].join('\n'));
   if (!isSingle || suite.state.noMessages) session.print(`\n${describeSuite(suite.state)}`);
+  for (const warning of isSingle ? [] : describeDepartures(suite.state)) session.print(warning);
   session.printJson(isSingle ? (records[0] as RunRecord) : { cases: suite.state.cases, runs: records });
 }
 

@@ -21,6 +21,7 @@ export function whyStepsMissed({ options, cases = [] }: Pick<RunRecord, 'options
   if (!scripts) return undefined;
   const { result, step, reason = 'the run ended before its steps' } = cases[scripts.length - 1] ?? {};
   if (cases.some((each) => each.result === 'failed' || wasCutShort(each))) return 'the steps led to another violation';
+  if (result === 'departed' && step) return `a node decided wrongly at "${step}" (${reason})`;
   if (result !== 'passed') return step ? `the steps stalled at "${step}" (${reason})` : reason;
   return provesSituation(scripts.at(-1)) ? undefined : 'the script names no step that must reach its goal';
 }

@@ -1,6 +1,7 @@
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { protocolOf } from '../../core/contracts/peer-messages.js';
 import { QUORUM_WORDS, type QuorumRule, quorumProperty } from '../../core/contracts/quorum-properties.js';
+import { declaredQuorums } from '../../core/contracts/quorums.js';
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
 import { withNemesisOptions } from '../../core/contracts/scenario-steps.js';
 import { groupBy } from '../../core/kernel/maps.js';
@@ -12,7 +13,13 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type CaseRow, hasViolation, NO_MESSAGES, type SuiteState, wasSteered } from '../../results/store/suite.js';
 import { backendNameOf } from '../../results/words/describe-result.js';
 import { isBuiltInNemesis, traitsOf } from '../../run/catalogue/catalogue.js';
-import { ALL_CASES, type ConformanceCase, stepsByLot, stepsOfCase } from '../../scenarios/conformance/index.js';
+import {
+  ALL_CASES,
+  type ConformanceCase,
+  fittedTo,
+  stepsByLot,
+  stepsOfCase,
+} from '../../scenarios/conformance/index.js';
 import type { RunDrawer } from '../drawing/draw-run.js';
 import { CONFORMANCE, isLeftOut, LOT_SOURCE } from '../drawing/scenario-table.js';
 import {
@@ -38,6 +45,8 @@ const PROPERTIES = { ...OF_RAFT, ...OF_RAFT_MESSAGES, Linearizability: OF_CLIENT
 
 /** A run that is unknown only for one of these reasons has still been judged to its end. */
 const HARMLESS_DOUBTS: readonly (string | undefined)[] = ['thin-evidence', 'probe-failed', 'excused'];
+
+const NO_SITUATION = { result: 'ruled-out', reason: "with the adapter's quorums, its situation cannot arise" } as const;
 
 type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 'cause' | 'runId' | 'exampleId'>;
 
@@ -71,13 +80,14 @@ export class Suite {
         ? quorumProperty(key as QuorumRule, QUORUM_WORDS[protocol])
         : PROPERTIES[key as keyof typeof PROPERTIES]
       ).name;
-    for (const each of cases.filter(({ protocols }) => (protocol ? protocols?.includes(protocol) : !protocols))) {
-      const { name, rule, section } = each;
-      const own = !obstacle && (await whyUnplayable(each, faults, drawer));
-      const row = { name, rule, section, properties: each.properties.map(nameOf) };
+    for (const written of cases.filter(({ protocols }) => (protocol ? protocols?.includes(protocol) : !protocols))) {
+      const { name, rule, section, nodes } = written;
+      const each = fittedTo(written, declaredQuorums(target.system, target.chosenOptions, nodes));
+      const own = !obstacle && (each ? await whyUnplayable(each, faults, drawer) : NO_SITUATION);
+      const row = { name, rule, section, properties: written.properties.map(nameOf) };
       const played = stored?.cases.find((other) => other.name === name && other.tries);
       rows.push(played ?? { ...row, ...(own || { result: 'unplayed' }) });
-      if (!obstacle && !own) playable.push(each);
+      if (each && !obstacle && !own) playable.push(each);
     }
     const isPresumed = stored
       ? stored.isPresumed
@@ -108,16 +118,25 @@ export class Suite {
     if (this.state.noMessages) return [];
     return this.playable.filter(({ name, nodes }) => {
       if (this.drawer.target.unstartedSizes.has(nodes)) return false;
-      const { result, tries = 0, departure, isCutShort } = this.rowOf(name);
-      // A second try that happens to go well would not undo a departure or a violation.
-      return result === 'unplayed' || (result === 'not-reached' && tries < MOST_TRIES && !departure && !isCutShort);
+      const { result, tries = 0, isCutShort } = this.rowOf(name);
+      // A second try that happens to go well would not undo a violation.
+      const isDue = result === 'unplayed' || this.needsFreshCluster(name);
+      return isDue || (result === 'not-reached' && tries < MOST_TRIES && !isCutShort);
     });
+  }
+
+  /** What earlier episodes have left behind may have kept a wrong decision from doing harm. */
+  needsFreshCluster(name: string): boolean {
+    const { result, isReplayed } = this.rowOf(name);
+    return result === 'departed' && !isReplayed;
   }
 
   /** Divides the cases into runs of about equal length. The runs with the earliest cases come first. */
   batchesOf(cases: readonly ConformanceCase[]): ConformanceCase[][] {
     const alike = groupBy(cases, (each) =>
-      JSON.stringify([each.nodes, setupOf(stepsOfCase(each, this.faults), this.drawer.target)]),
+      this.needsFreshCluster(each.name)
+        ? each.name
+        : JSON.stringify([each.nodes, setupOf(stepsOfCase(each, this.faults), this.drawer.target)]),
     );
     const batches = [...alike.values()].flatMap((all) => {
       const runs = Math.ceil(all.length / CASES_IN_A_RUN);
@@ -181,11 +200,16 @@ export class Suite {
       const own = results.find((each) => each.name === name);
       // A case that its run did not get to needs another, unless that run got to none: the next might end alike.
       if (!own && results.length > 0) continue;
+      const row = this.rowOf(name);
+      const tries = (row.tries ?? 0) + 1;
+      if (row.result === 'departed') {
+        Object.assign(row, { tries, isReplayed: true });
+        // Only its harm says more than the departure.
+        if (own?.result !== 'failed') continue;
+      }
       const { result, step, reason, departure } = own && (isJudged || own.result !== 'passed') ? own : unjudged;
       const isCutShort = own !== undefined && wasCutShort(own);
       const told = result === 'failed' ? cause : isCutShort ? `${reason} (${cause})` : reason;
-      const row = this.rowOf(name);
-      const tries = (row.tries ?? 0) + 1;
       Object.assign(row, { result, step, reason: told, departure, tries, runId }, isCutShort && { isCutShort });
     }
   }

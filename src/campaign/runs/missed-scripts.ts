@@ -14,7 +14,8 @@ export function missedScriptsOf({ options, cases = [] }: Pick<RunSummary, 'optio
     .flatMap(({ options: { name, script = BY_LOT, episode = 1 } }) => {
       const own = cases.filter((each) => each.name === (name ?? nameOfScript(String(script))));
       if (own.some(({ result }) => result === 'passed' || result === 'failed')) return [];
-      const { step, reason = 'its run ended first' } = own[0] ?? {};
-      return { episode: Number(episode), reason: step ? `it stalled at "${step}": ${reason}` : reason };
+      const { result, step, reason = 'its run ended first' } = own[0] ?? {};
+      const how = result === 'departed' ? 'saw a wrong decision' : 'stalled';
+      return { episode: Number(episode), reason: step ? `it ${how} at "${step}": ${reason}` : reason };
     });
 }

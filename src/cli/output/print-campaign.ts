@@ -78,7 +78,7 @@ import {
 import { describeSituations } from '../../results/words/describe-situations.js';
 import { UNTESTED_SIZE } from '../../results/words/describe-sizes.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
-import { caseLines, describeSuite } from '../../results/words/describe-suite.js';
+import { caseLines, describeDepartures, describeSuite } from '../../results/words/describe-suite.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
 import { withoutNpxDownload } from '../../results/words/stored-command.js';
@@ -178,6 +178,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   const continuation = resume && `${resume} ${pathArgument(folder)}${keepsResults}`;
   const coverage = [
     describeSuite(suiteOf(record)),
+    ...describeDepartures(suiteOf(record)),
     ...(verbose ? caseLines(suiteOf(record)).map((line) => `  ${line}`) : []),
     describeAvoided(record),
     describeGivenUp(record),
@@ -225,6 +226,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
         urgent: texts([
           stopped,
           describeChangedProgram(record.hunt?.changedAfter),
+          ...describeDepartures(suiteOf(record)),
           describeUnplayedScenarios(record),
           ...untested.filter(isOfSize).map((text) => `Not tested: ${text}`),
           describeMemoryWarning(record),

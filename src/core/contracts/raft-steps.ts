@@ -40,6 +40,7 @@ export const SENTENCES = {
   electUntil: 'NODE is elected by OTHER until TYPE is PHASE',
   electWithShorterLog: 'NODE is elected by OTHERS with a shorter log',
   ask: 'NODE asks OTHERS for a vote',
+  askAny: 'NODE or OTHER asks the other for a vote',
   askWithLongerLog: 'NODE asks OTHER for a vote with a longer log',
   askAfterPreVote: 'NODE asks OTHER for a vote after its pre-vote',
   askInTerm: 'NODE asks OTHER for a vote in the term of RIVAL',

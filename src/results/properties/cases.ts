@@ -14,6 +14,7 @@ const CHECKS_OF_PROTOCOL: readonly string[] = [RAFT_MESSAGES, QUORUM_MESSAGES, '
 /** A failed case does not show this property broken. In campaigns of older versions, any violation failed a case. */
 const WITHOUT_TICK = {
   failed: 'ended by a violation',
+  departed: 'departed from the rule',
   'not-reached': 'not reached',
   unplayed: 'not played',
 } as const;

@@ -24,7 +24,13 @@ import { changeLines } from '../words/describe-change.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../words/describe-faults-tested.js';
 import { describeAllNights, describeMemoryWarning } from '../words/describe-nights.js';
 import { describeUnavailable } from '../words/describe-result.js';
-import { CASE_WORDS, describeCaseEnd, describeSuite, listedCases } from '../words/describe-suite.js';
+import {
+  CASE_WORDS,
+  describeCaseEnd,
+  describeDepartures,
+  describeSuite,
+  listedCases,
+} from '../words/describe-suite.js';
 import { describeUnplayedScenarios } from '../words/describe-unplayed-scenarios.js';
 import { verdictWordOf } from './campaign/banner.js';
 import { isCertification, kindOf } from './campaign/kind.js';
@@ -85,7 +91,11 @@ function suiteBlocks(campaign: CampaignRecord): Block[] {
     return `| ${[row.name, row.rule, row.section, result].map(plain).join(' | ')} |`;
   });
   const head = ['| case | rule | section | result |', '| --- | --- | --- | --- |'];
-  return [plain(describeSuite(suite) ?? ''), lines.length > 0 && [...head, ...lines].join('\n')];
+  return [
+    plain(describeSuite(suite) ?? ''),
+    ...describeDepartures(suite).map(plain),
+    lines.length > 0 && [...head, ...lines].join('\n'),
+  ];
 }
 
 /** The faults, and what was missing on the machine. */

@@ -7,15 +7,16 @@ export const caseResultSchema = z.object({
   /**
    * - `passed`: the messages show that its situation arose, and no violation followed.
    * - `failed`: the run's first violation came while it was played. For a case of the suite, its own rule was broken.
-   * - `not-reached`: a step stalled in each attempt, a node departed from the rule without harm, or another violation
-   *   ended the case.
+   * - `departed`: a witness or a check saw a node depart from the rule, and no violation followed. Older versions stored
+   *   that as `not-reached`, with a `departure`.
+   * - `not-reached`: a step stalled in each attempt, or another violation ended the case.
    * - `ruled-out`: the server lacks a feature that the situation needs.
    */
-  result: z.enum(['passed', 'failed', 'not-reached', 'ruled-out']),
+  result: z.enum(['passed', 'failed', 'departed', 'not-reached', 'ruled-out']),
   /** The step that stalled, and why. */
   step: z.string().optional(),
   reason: z.string().optional(),
-  /** The rule of its own from which a node has departed. */
+  /** The witness that has seen a wrong decision, or the rule of its own from which a node has departed. */
   departure: z.string().optional(),
   /** If a violation ended it: the steps of its attempt up to the violation. */
   played: z.array(z.string()).optional(),

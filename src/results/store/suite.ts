@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** If shards differ on a case, the earlier result counts, unless a pass would hide a violation. */
-export const CASE_OUTCOMES = ['failed', 'passed', 'ruled-out', 'not-reached', 'unplayed'] as const;
+export const CASE_OUTCOMES = ['failed', 'departed', 'passed', 'ruled-out', 'not-reached', 'unplayed'] as const;
 
 export const NO_MESSAGES = "Assay cannot read the nodes' messages as those of a protocol that it knows";
 
@@ -10,11 +10,19 @@ const caseRowSchema = z.object({
   rule: z.string().describe('The rule that the case puts to the test.'),
   section: z.string().describe('Where the paper or the thesis has that rule.'),
   properties: z.array(z.string()).describe('The properties that hold only if the case has passed or is ruled out.'),
-  result: z.enum(CASE_OUTCOMES).describe('`ruled-out`: the server lacks a feature that the case needs.'),
+  result: z
+    .enum(CASE_OUTCOMES)
+    .describe(
+      '`departed`: a node broke its rule, and no harm followed. `ruled-out`: the server lacks a feature that the case needs.',
+    ),
   step: z.string().optional().describe('The step at which it ended.'),
   reason: z.string().optional().describe('The violation, or why it was not reached or is ruled out.'),
-  departure: z.string().optional().describe('The rule of its own from which a node has departed.'),
+  departure: z
+    .string()
+    .optional()
+    .describe('The witness that has seen a wrong decision, or the rule of its own from which a node has departed.'),
   isCutShort: z.boolean().optional().describe('Present if it was not reached because another violation ended it.'),
+  isReplayed: z.boolean().optional().describe('Present if it was played once more, alone on a fresh cluster.'),
   tries: z.number().int().nonnegative().optional().describe('How many runs have played it.'),
   runId: z.string().optional().describe('The run that gave this result, if that run was stored.'),
   isEarlier: z.boolean().optional().describe('Present if it passed on an earlier night, with the same build.'),
@@ -32,9 +40,9 @@ export const suiteSchema = z.object({
 export type SuiteState = z.infer<typeof suiteSchema>;
 export type CaseRow = z.infer<typeof caseRowSchema>;
 
-/** Whether a violation has ended the case. No pass undoes that. */
+/** Whether a node has violated the case's rule, or another violation has ended the case. No pass undoes that. */
 export function hasViolation({ result, isCutShort = false }: CaseRow): boolean {
-  return result === 'failed' || isCutShort;
+  return result === 'failed' || result === 'departed' || isCutShort;
 }
 
 /** Whether some run has read the nodes' messages, and led them through steps. */

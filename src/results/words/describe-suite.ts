@@ -6,6 +6,7 @@ export const SUITE_HEADING = 'Conformance suite';
 export const CASE_WORDS: Readonly<Record<CaseRow['result'], string>> = {
   passed: 'passed',
   failed: 'failed',
+  departed: 'departed from the rule',
   'not-reached': 'not reached',
   'ruled-out': 'ruled out',
   unplayed: 'still to play',
@@ -28,6 +29,15 @@ export function describeCases({ cases, obstacle, noMessages, electionsByLot }: S
   return `${parts.join(', ')}.${electionsByLot ? ` Elections by lot: ${grouped(electionsByLot)}.` : ''}`;
 }
 
+/** A warning for each case in which a node broke the rule without harm. */
+export function describeDepartures(suite: SuiteState | undefined): string[] {
+  return listedCases(suite)
+    .filter(({ result }) => result === 'departed')
+    .map(
+      (row) => `warning: a node departed from the rule of the case ${row.name} (${describeCaseEnd(row)}). ${row.rule}`,
+    );
+}
+
 /** What there is to say beside the result: the step at which the case ended, and why. Empty if nothing. */
 export function describeCaseEnd({
   result,
@@ -39,7 +49,14 @@ export function describeCaseEnd({
   return [isEarlier && 'on an earlier night', step && `at "${step}"`, reason].filter(Boolean).join(': ');
 }
 
-const LISTED_FIRST: readonly CaseRow['result'][] = ['failed', 'not-reached', 'unplayed', 'ruled-out', 'passed'];
+const LISTED_FIRST: readonly CaseRow['result'][] = [
+  'failed',
+  'departed',
+  'not-reached',
+  'unplayed',
+  'ruled-out',
+  'passed',
+];
 
 /** The rows of a table. It has none if no case could be played, because one sentence says that. */
 export function listedCases(suite: SuiteState | undefined): CaseRow[] {

@@ -1,10 +1,19 @@
 import type { FaultKind, PeerMessages, QuorumRule, ScriptSettings, StepSettings } from 'assay/plugin';
 
+/** One way into a situation, or several. */
+type Ways = string | readonly string[];
+
+/** How many nodes elect a leader, and how many commit an entry. Both count the leader. */
+export interface QuorumSizes {
+  readonly election: number;
+  readonly commit: number;
+}
+
 /** A situation in which one rule of Raft alone stands between the cluster and a violation. */
 export interface CaseDefinition {
   readonly name: string;
   readonly rule: string;
-  /** Of the Raft paper, unless it says "thesis". */
+  /** Of the Raft paper, unless it says "thesis". With "after", the rule only follows from that section. */
   readonly section: string;
   /** The properties whose ticks need the case. */
   readonly properties: readonly (
@@ -19,13 +28,20 @@ export interface CaseDefinition {
   )[];
   /** The rules of the specification that say the same. It does not pass if the messages show a departure from one. */
   readonly specifiedBy?: ScriptSettings['rules'];
+  /** The rules of other checks, such as `raft-safety`, that say the same. A violation of one fails it, at any node and step. */
+  readonly checkedBy?: readonly string[];
   /**
-   * Further violations that show its rule broken: `crash`, `standstill`, or the name of a rule or property. Any other leaves it
-   * not reached. Default: `standstill` if it has no `properties`.
+   * What its mistake leads to, beside its `properties`: `crash`, `standstill`, or the name of a rule, a property or an anomaly. These fail it
+   * from the decisive step on, at its `target` or at a node that this step or the witness names.
+   * `Linearizability` fails it only at a read of its steps.
    */
   readonly harms?: readonly string[];
-  /** Steps in Raft's words, or several ways into the situation. */
-  readonly script: string | readonly string[];
+  /** The node at which the harm comes. A crash or a standstill counts only there. */
+  readonly target?: `S${number}`;
+  /** Steps in Raft's words. A function fits them to the cluster's quorums, and gives no way if these rule the situation out. */
+  readonly script: Ways | ((quorums: QuorumSizes) => Ways);
+  /** The size of the cluster, which a function in `script` needs. Default: the highest role. */
+  readonly nodes?: number | undefined;
   /** The mistakes that must fail it, as `test/guests/raft` or `test/guests/paxos` names them. */
   readonly mistakes: readonly string[];
   /** The guards and defects of `spec/raft` that it stands for. */
@@ -36,7 +52,9 @@ export interface CaseDefinition {
 }
 
 export interface ConformanceCase extends CaseDefinition {
+  /** For majorities, unless the case was fitted to other quorums. */
   readonly script: string;
+  readonly scriptFor?: (quorums: QuorumSizes) => Ways;
   readonly nodes: number;
   /** The faults without which it has no way into its situation. */
   readonly needs: readonly FaultKind[];
@@ -44,6 +62,18 @@ export interface ConformanceCase extends CaseDefinition {
 
 /** The properties that a wrong commit breaks. */
 export const COMMITTED = ['CommitQuorum', 'LeaderCompleteness'] as const;
+
+/** The first `count` of these roles, such as "S4 and S5". */
+export function some(roles: string, count: number): string {
+  return roles.split(' ').slice(0, Math.max(0, count)).join(' and ');
+}
+
+/** Steps in which a node takes over with the help of as many of the `others` as its quorums need. None if those are too few. */
+export function takesOverWith(node: string, others: string, { election, commit }: QuorumSizes): string {
+  if (others.split(' ').length + 1 < Math.max(election, commit)) return '';
+  const backers = some(others, Math.max(1, commit - 1));
+  return `${node} is elected by ${some(others, Math.max(1, election - 1))}; ${node} commits 1 with ${backers}`;
+}
 
 export const S2_TAKES_OVER = 'S2 is elected by S3; S2 commits 1 with S3';
 

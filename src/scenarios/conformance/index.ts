@@ -2,12 +2,13 @@ import {
   BY_LOT,
   type FaultKind,
   faultsOfScript,
+  majority,
   type PeerMessages,
   parseScripts,
   raftSteps,
   type Steps,
 } from 'assay/plugin';
-import type { CaseDefinition, ConformanceCase } from './case.js';
+import type { CaseDefinition, ConformanceCase, QuorumSizes } from './case.js';
 import { DISK_CASES } from './disks.js';
 import { LATE_CASES } from './late-messages.js';
 import { LEASE_CASES } from './leases.js';
@@ -22,14 +23,38 @@ import { VOTE_CASES } from './votes.js';
 
 export type { ConformanceCase };
 
+/** What decides which script a case has. */
+export interface CaseCluster {
+  /** Absent for Raft. */
+  readonly protocol?: PeerMessages['protocol'];
+  /** Default: majorities. */
+  readonly quorums?: QuorumSizes;
+}
+
 function caseOf(definition: CaseDefinition): ConformanceCase {
-  const script = [definition.script].flat().join('; or; ');
+  const { script: given, nodes = 3 } = definition;
+  const majorities = { election: majority(nodes), commit: majority(nodes) };
+  const scriptFor = typeof given === 'function' ? given : undefined;
+  const script = [typeof given === 'function' ? given(majorities) : given].flat().join('; or; ');
   const [needs = []] = parseScripts(script)
     .map(faultsOfScript)
     .sort(
       (left, right) => left.length - right.length || Number(left.includes('power')) - Number(right.includes('power')),
     );
-  return { ...definition, script, needs, nodes: raftSteps(script)[0]?.nodes ?? 3 };
+  return {
+    ...definition,
+    script,
+    ...(scriptFor && { scriptFor }),
+    needs,
+    nodes: Math.max(nodes, raftSteps(script)[0]?.nodes ?? 0),
+  };
+}
+
+/** The case with its steps for these quorums. Undefined if they rule its situation out. */
+export function fittedTo(written: ConformanceCase, quorums?: QuorumSizes): ConformanceCase | undefined {
+  const script = quorums && written.scriptFor?.(quorums);
+  if (script === undefined) return written;
+  return script.length > 0 ? caseOf({ ...written, script }) : undefined;
 }
 
 /** Most of the cost is in the elections, and in the nodes that wait for them. */
@@ -72,24 +97,19 @@ export const NAMED_CASES = ALL_CASES.filter((each) => ALL_CASES.find(({ name }) 
 
 /** @param faults the kinds of fault that the cluster may have */
 export function stepsOfCase(
-  { name, script, settings, specifiedBy = [] }: ConformanceCase,
+  { name, script, nodes, settings, specifiedBy = [] }: ConformanceCase,
   faults: readonly FaultKind[],
 ): Steps {
-  return raftSteps(script, { ...settings, name, faults, rules: specifiedBy });
+  return raftSteps(script, { ...settings, name, nodes, faults, rules: specifiedBy });
 }
 
-/**
- * The case that a played script is. A user's script may have a case's name, so the steps must be the same too.
- *
- * @param protocol absent for Raft
- */
-export function findCase(name: string, text: string, protocol?: PeerMessages['protocol']): ConformanceCase | undefined {
-  return ALL_CASES.find(
-    (each) =>
-      each.name === name &&
-      (protocol ? each.protocols?.includes(protocol) : !each.protocols) &&
-      raftSteps(each.script)[0]?.options.script === text,
-  );
+/** The case that a played script is. A user's script may have a case's name, so the steps must be the same too. */
+export function findCase(name: string, text: string, { protocol, quorums }: CaseCluster): ConformanceCase | undefined {
+  return ALL_CASES.filter(
+    (each) => each.name === name && (protocol ? each.protocols?.includes(protocol) : !each.protocols),
+  )
+    .flatMap((each) => fittedTo(each, quorums) ?? [])
+    .find(({ script }) => raftSteps(script)[0]?.options.script === text);
 }
 
 /** The name of a case that is played with one more fault. With its own name, a report would say that the case has failed. */

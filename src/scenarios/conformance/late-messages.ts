@@ -133,6 +133,7 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     name: 'deposed-leader',
     rule: 'A node rejects the leader of an earlier term, which then steps down.',
     mistakes: ['obeys-old-leaders'],
+    checkedBy: ['StaleTerm'],
     section: '§5.1',
     specifiedBy: OF_OLD_ENTRIES,
     properties: ['ElectionSafety', 'LeaderCompleteness'],
@@ -160,6 +161,7 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     name: 'overtaken-entries',
     rule: 'A follower does not shorten its log for a message that a later one has overtaken.',
     mistakes: ['always-truncates'],
+    checkedBy: ['TruncateOnlyOnConflict', 'AckedEntryNotTruncated'],
     section: 'Figure 2',
     specifiedBy: ['RequestVote', 'RejectAppendEntriesRequest'],
     properties: ['LeaderCompleteness'],
@@ -179,11 +181,16 @@ export const LATE_CASES: readonly CaseDefinition[] = [
     name: 'late-acknowledgement-of-replaced-entries',
     rule: 'A leader that was elected again does not count an acknowledgement of entries that it no longer has.',
     mistakes: ['counts-old-acknowledgements'],
+    target: 'S2',
     section: '§5.1',
     specifiedBy: ['AdvanceCommitIndex'],
     properties: ['CommitQuorum'],
     // The leader then takes the follower's log for its own, and never mends it.
     harms: ['standstill'],
-    script: reelected('hold the acknowledgement from S2 to S1', 'release to a leader of a later term'),
+    // A leader with small batches sends a high index only once the earlier ones are acknowledged.
+    ...reelected(
+      ['', 'S1 replicates to S2; write 1 at S1; '].map((before) => `${before}hold the acknowledgement from S2 to S1`),
+      'release to a leader of a later term',
+    ),
   },
 ];

@@ -2,7 +2,12 @@ import { type CaseDefinition, S2_TAKES_OVER, TRANSFER_GIVEN_UP, WITH_FAST_READS,
 
 // A server without leases passes these cases, because it confirms each read.
 
-const OF_LEASES = { properties: ['Linearizability'], section: 'thesis §6.4.1', settings: WITH_LEASES } as const;
+const OF_LEASES = {
+  properties: ['Linearizability'],
+  harms: ['LeaseDisjoint'],
+  section: 'thesis §6.4.1',
+  settings: WITH_LEASES,
+} as const;
 
 /** A read at a node that may still hold a lease, just after S2 has committed an update. */
 function readAfter(voter: string, holder: string): string {
@@ -18,6 +23,8 @@ export const LEASE_CASES: readonly CaseDefinition[] = [
     name: 'vote-during-lease',
     rule: 'A node votes for nobody while a lease depends on it.',
     mistakes: ['votes-during-lease'],
+    section: 'thesis §4.2.3',
+    checkedBy: ['LeaderStickiness'],
     covers: ['no-stickiness', 'sticks-to-leader-of-its-term-only'],
     script: `${IMPATIENT}; S1 loses S3 as a follower; S2 asks S3 for a vote at once; ${readAfter('S3', 'S1')}`,
   },
@@ -26,6 +33,7 @@ export const LEASE_CASES: readonly CaseDefinition[] = [
     name: 'lease-after-restart',
     rule: 'A restarted node votes for nobody while a lease may depend on it.',
     mistakes: ['votes-after-restart'],
+    section: 'after thesis §6.4.1',
     covers: ['restart-forgets-leader'],
     script: [
       // A paused node campaigns as it resumes, unless it counts ticks.
@@ -58,6 +66,7 @@ export const LEASE_CASES: readonly CaseDefinition[] = [
     name: 'lease-after-failed-transfer',
     rule: 'A leader takes no lease while its request to campaign may still arrive.',
     mistakes: ['lease-resumes-after-transfer'],
+    section: 'after thesis §6.4.1',
     covers: ['lease-back-after-transfer'],
     script: TRANSFER_GIVEN_UP.map(
       (way) => `${way}; S1 loses S3 as a follower; release!; S2 campaigns at once
@@ -69,6 +78,7 @@ export const LEASE_CASES: readonly CaseDefinition[] = [
     name: 'late-transfer',
     rule: "A transfer of an earlier term does not end the next leader's lease.",
     mistakes: ['obeys-old-transfers'],
+    section: 'after thesis §6.4.1',
     script: `hold the transfer from S1 to S2; S3 is elected by S2 and S1; S3 commits 1 with S2 and S1; release
              ${readAfter('S1', 'S3')}`,
   },

@@ -1,4 +1,4 @@
-import { type CaseDefinition, COMMITTED, isRefused, serves, UNANNOUNCED } from './case.js';
+import { type CaseDefinition, COMMITTED, isRefused, type QuorumSizes, serves, some, UNANNOUNCED } from './case.js';
 
 const SAME_LOGS = ['LogMatching', 'StateMachineSafety'] as const;
 
@@ -17,22 +17,45 @@ function conflicts(afterwards: string): string[] {
   ];
 }
 
-/** S1 leads again with a shorter log, and S2 has acknowledged indexes that S1 now fills with other entries. */
-export function reelected(acknowledgement: string, afterwards = ''): string[] {
-  // A client may take its update to the next leader, whose log then grows as long.
-  const ways = [
-    ['', 'S4 and S5'],
-    ['the clients give up', 'S4 and S5 and S1'],
-    ['', 'S4 and S5 and S1'],
-  ];
-  return ways.map(
-    ([wait, voters]) =>
-      `write 6 at S1; ${acknowledgement}; ${wait}
-       S3 is elected by ${voters}; S3 commits 1 with S4 and S5; S3 overwrites the log of S1
-       S1 is elected by S4 and S5 with a shorter log; write 5 at S1!; ${afterwards}; S1 replicates to S4
-       S1 has committed nothing
-       then; S3 is elected by S5 and S2; S3 commits 1 with S5 and S2; read at S3 with S5 and S2`,
-  );
+/**
+ * S1 leads again with a shorter log, and S2 has acknowledged indexes that S1 now fills with other entries. If two nodes commit,
+ * no leader can lack those entries.
+ */
+export function reelected(
+  acknowledgements: readonly string[],
+  afterwards = '',
+): Pick<CaseDefinition, 'nodes' | 'script'> {
+  const script = ({ election, commit }: QuorumSizes): string[] => {
+    if (election > 3 || commit < 3) return [];
+    // A client may take its update to the next leader, whose log then grows as long.
+    const ways = [
+      ['', 'S4 and S5'],
+      ['the clients give up', 'S4 and S5 and S1'],
+      ['', 'S4 and S5 and S1'],
+    ];
+    return ways.flatMap(([wait, voters]) =>
+      acknowledgements.map(
+        (acknowledgement) =>
+          `write 6 at S1; ${acknowledgement}; ${wait}
+         S3 is elected by ${voters}; S3 commits 1 with ${some('S4 S5 S1', commit - 1)}; S3 overwrites the log of S1
+         S1 is elected by S4 and S5 with a shorter log; write 5 at S1!; ${afterwards}
+         S1 replicates to ${some('S4 S5 S3', commit - 2)}; S1 has committed nothing
+         then; S3 is elected by S5 and S2; S3 commits 1 with S5 and S2; read at S3 with S5 and S2`,
+      ),
+    );
+  };
+  return { nodes: 5, script };
+}
+
+/** S1 and its followers are one node too few to commit. */
+function commitByFew({ commit }: QuorumSizes): string | string[] {
+  if (commit < 2) return [];
+  const [few, rest] = [some('S2 S4 S5', commit - 2), some('S5 S4 S2', 5 - commit)];
+  const entries = few
+    ? `write 1 at S1; S1 replicates to ${few}!; write 1 at S1; S1 replicates to ${few}`
+    : 'hold a new entry from S1 to S2';
+  const harm = rest && `then; S3 is elected by ${rest}; S3 commits 1 with ${rest}; read at S3 with ${rest}`;
+  return `${entries}; S1 has committed nothing; ${harm}`;
 }
 
 /**
@@ -50,6 +73,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'commit-alone',
     rule: 'A leader commits nothing that only it has.',
     mistakes: ['commits-alone'],
+    checkedBy: ['CommitQuorum'],
     section: '§5.3',
     specifiedBy: ['AdvanceCommitIndex'],
     properties: COMMITTED,
@@ -71,6 +95,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'entry-after-crash',
     rule: 'An acknowledged entry survives a crash.',
     mistakes: ['buffers-entries'],
+    checkedBy: ['LogSurvivesRestart'],
     section: 'Figure 2',
     specifiedBy: ['RequestVote', 'RejectAppendEntriesRequest'],
     properties: ['LeaderCompleteness'],
@@ -80,6 +105,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'entry-after-power-failure',
     rule: 'An entry is on disk before it is acknowledged.',
     mistakes: ['entries-unsynced'],
+    checkedBy: ['AckImpliesDurable'],
     section: 'Figure 2',
     specifiedBy: ['RequestVote', 'RejectAppendEntriesRequest', 'PersistentBeforeAnswer'],
     properties: ['LeaderCompleteness'],
@@ -102,6 +128,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'entry-of-leader-after-crash',
     rule: "A leader's own copy survives a crash.",
     mistakes: ['buffers-entries'],
+    checkedBy: ['LogSurvivesRestart'],
     section: 'Figure 2',
     specifiedBy: ['RequestVote'],
     properties: ['LeaderCompleteness'],
@@ -111,6 +138,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'new-leader-keeps-entries',
     rule: 'A new leader keeps the entries that it does not know to be committed.',
     mistakes: ['drops-uncommitted'],
+    checkedBy: ['LeaderAppendOnly'],
     section: '§5.3',
     specifiedBy: ['AppendEntries'],
     properties: ['LeaderCompleteness'],
@@ -133,6 +161,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'figure-8',
     rule: 'A leader does not commit an entry of an earlier term by counting its copies.',
     mistakes: ['commits-old-terms'],
+    checkedBy: ['CommitRule'],
     section: '§5.4.2',
     specifiedBy: ['AdvanceCommitIndex'],
     properties: ['LeaderCompleteness', 'StateMachineSafety'],
@@ -161,6 +190,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'previous-term',
     rule: 'A follower takes entries only after one with the same index and term.',
     mistakes: ['ignores-previous-term', 'commits-before-check'],
+    checkedBy: ['AckMatchesLeader'],
     section: '§5.3',
     specifiedBy: ['AcceptAppendEntriesRequest'],
     properties: SAME_LOGS,
@@ -171,7 +201,6 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'heartbeat-at-conflicting-log',
     rule: "A follower commits only entries that it knows to be the leader's.",
     mistakes: ['heartbeat-commits-all'],
-    harms: ['Linearizability'],
     section: 'Figure 2',
     properties: ['StateMachineSafety'],
     script: ['S3', 'S3 and S1'].map(
@@ -184,6 +213,7 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'longer-log-of-follower',
     rule: "A follower acknowledges only what matches the leader's log.",
     mistakes: ['acknowledges-own-log'],
+    checkedBy: ['AckMatchesLeader'],
     section: '§5.3',
     specifiedBy: ['AcceptAppendEntriesRequest'],
     properties: COMMITTED,
@@ -203,7 +233,6 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'uncommitted-after-crash',
     rule: 'A restarted node applies only committed entries.',
     mistakes: ['applies-all-at-start'],
-    harms: ['Linearizability'],
     section: 'Figure 2',
     properties: ['StateMachineSafety'],
     script: [
@@ -226,21 +255,28 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     name: 'commit-by-half',
     rule: 'What two of four nodes commit, the other two cannot overwrite.',
     mistakes: ['half-is-enough'],
+    checkedBy: ['CommitQuorum'],
     section: '§5.3',
     specifiedBy: ['CommitByHalf'],
     properties: COMMITTED,
-    script: `write 1 at S1; S1 replicates to S2; S1 sends a heartbeat
-             S3 asks S4 for a vote; S3 does not lead; then; read at S3 with S4`,
+    nodes: 4,
+    // One of the two halves must be too few.
+    script: ({ election }) =>
+      election > 2
+        ? `write 1 at S1; S1 replicates to S2; S1 sends a heartbeat
+           S3 or S4 asks the other for a vote; S3 does not lead; then; read at S3 with S4`
+        : 'write 1 at S1; S1 replicates to S2; S1 has committed nothing; then; S3 or S4 is elected; read at S3 with S4',
   },
   {
     name: 'commit-by-minority',
-    rule: 'Two of five nodes commit nothing, however often one of them answers.',
+    rule: 'Fewer nodes than a quorum commit nothing, however often they answer.',
     mistakes: ['counts-acknowledgements-twice'],
+    checkedBy: ['CommitQuorum'],
     section: '§5.3',
     specifiedBy: ['AdvanceCommitIndex'],
     properties: COMMITTED,
-    script: `write 1 at S1; S1 replicates to S2!; write 1 at S1; S1 replicates to S2; S1 has committed nothing
-             then; S3 is elected by S4 and S5; S3 commits 1 with S4 and S5; read at S3 with S4 and S5`,
+    nodes: 5,
+    script: commitByFew,
   },
   {
     name: 'reelected-leader',
@@ -249,16 +285,19 @@ export const LOG_CASES: readonly CaseDefinition[] = [
     section: 'Figure 2',
     specifiedBy: ['AdvanceCommitIndex'],
     properties: COMMITTED,
-    script: reelected('S1 replicates to S2'),
+    ...reelected(['S1 replicates to S2']),
   },
   {
     name: 'lost-entries',
     rule: 'A leader sends entries again if they, or their answers, are lost with a connection.',
     mistakes: ['heartbeat-never-resumes', 'broken-calls-keep-slots'],
+    harms: ['standstill'],
+    target: 'S3',
     section: '§5.5',
     properties: [],
     // A leader may allow a few calls at once, and lose one of them with each connection.
-    script: `S1 keeps S2 as a follower; ${'hold a new entry from S1 to S3; S3 restarts; '.repeat(4)} S2 crashes
+    script: `S1 keeps S2 as a follower; hold a new entry from S1 to S3!; S3 restarts
+             ${'hold a new entry from S1 to S3; S3 restarts; '.repeat(3)} S2 crashes
              the cluster recovers without S2`,
   },
 ];

@@ -1,5 +1,5 @@
 // The cases of Paxos, Zab and Viewstamped Replication. Most are Raft's, under the rules of `spec/quorum`.
-import { type CaseDefinition, serves, UNANNOUNCED } from './case.js';
+import { type CaseDefinition, serves, some, UNANNOUNCED } from './case.js';
 
 interface Own
   extends Pick<CaseDefinition, 'rule' | 'properties'>,
@@ -100,20 +100,31 @@ const CASES: Readonly<Record<string, Own>> = {
     'half-is-enough',
     'What two of four nodes commit, the other two cannot replace.',
   ),
-  'commit-by-minority': row('CommitQuorum', 'counts-acceptances-twice', 'Two of five nodes commit nothing.'),
+  'commit-by-minority': row('CommitQuorum', 'counts-acceptances-twice', 'Fewer nodes than a quorum commit nothing.'),
   'late-acknowledgement-at-leader': row(
     'CommitQuorum',
     'counts-old-acceptances',
     'A leader counts no acceptance of an earlier epoch.',
     {
       protocols: NOT_ZAB,
-      script: `write 1 at S1; hold the acknowledgement from S2 to S1; S3 is elected by S4 and S5 and S1
-             S1 is elected by S4 and S5; release!; S1 replicates to S4; S1 has committed nothing`,
+      nodes: 5,
+      script({ election, commit }) {
+        if (election > 4 || commit < 2) return [];
+        const few = some('S4 S5 S3', commit - 2);
+        return `write 1 at S1; hold the acknowledgement from S2 to S1; S3 is elected by S4 and S5 and S1
+                S1 is elected by ${some('S4 S5 S3', Math.max(2, election - 1))}; release!; ${few && `S1 replicates to ${few}`}
+                S1 has committed nothing`;
+      },
     },
   ),
-  'minority-of-the-votes': row('ElectionQuorum', 'counts-promises-twice', 'Two of five nodes elect no leader.', {
-    properties: ['ElectionQuorum', 'OneLeader'],
-  }),
+  'minority-of-the-votes': row(
+    'ElectionQuorum',
+    'counts-promises-twice',
+    'Fewer nodes than a quorum elect no leader.',
+    {
+      properties: ['ElectionQuorum', 'OneLeader'],
+    },
+  ),
   'late-vote-at-candidate': row(
     'ElectionQuorum',
     'counts-old-promises',
@@ -135,18 +146,30 @@ const CASES: Readonly<Record<string, Own>> = {
       ofZab: { script: `${READ_AT_DEPOSED}; S1 was behind` },
     },
   ),
-  'read-with-minority': row('Linearizability', 'reads-locally', 'Two of five nodes do not confirm a read.'),
+  'read-with-minority': row('Linearizability', 'reads-locally', 'Fewer nodes than a quorum do not confirm a read.'),
   hole: row('ChosenKept', 'stops-at-hole', 'A new leader keeps the values behind a hole.', {
     protocols: ['paxos'],
     script: `S1 leaves a hole in the log of S2!; S3 or S2 is elected; S3 commits 3 with S2; read at S3 with S2; S3 has answered the read`,
   }),
-  'acceptance-without-promise': row('PromiseKept', 'accepting-keeps-promise', 'To accept a ballot is to promise it.', {
-    protocols: ['paxos'],
-    // A node that campaigns promises by itself, so S5 must hear from a leader all the time.
-    script: `closed links lose their messages; S1 keeps S5 as a follower; S2 is elected by S3 and S4
-             S1 loses S5 as a follower; S2 commits 1 with S3 and S5; write 1 at S1; S1 offers its log to S5
-             S5 has rejected S1`,
-  }),
+  'acceptance-without-promise': row(
+    'PromiseComplete',
+    'accepting-keeps-promise',
+    'A node that has accepted a ballot without promising it does not replace that value by one of an earlier ballot.',
+    {
+      protocols: ['paxos'],
+      nodes: 5,
+      // S5 may refuse the earlier ballot, or accept it and still report the later one. Neither it nor S1 may help to elect S2.
+      script({ election, commit }) {
+        if (election > 3 || commit > 4) return [];
+        const backers = some('S5 S3 S4', Math.max(1, commit - 1));
+        // A node that campaigns promises by itself, so S5 must hear from a leader all the time.
+        return `closed links lose their messages; S1 keeps S5 as a follower; S2 is elected by S3 and S4
+                S1 loses S5 as a follower; S2 commits 1 with ${backers}; write 1 at S1; S1 sends its log to S5!
+                S1 is elected by ${some('S5 S4', Math.max(1, election - 1))}; S1 commits 1 with ${some('S5 S4 S3', Math.max(1, commit - 1))}
+                read at S1 with S5 and S4 and S3; S1 has answered the read`;
+      },
+    },
+  ),
   'ballot-after-crash': row(
     'OneValue',
     'reuses-ballot',
@@ -191,16 +214,18 @@ const OF_ZAB = Object.entries(STAGES).flatMap(([stage, until]): [string, Own][] 
 
 export function quorumCases(ofRaft: readonly CaseDefinition[]): CaseDefinition[] {
   return [...Object.entries(CASES), ...OF_ZAB].flatMap(([name, { ofZab, ...own }]): CaseDefinition[] => {
-    const { script = '', specifiedBy = [] } = ofRaft.find((each) => each.name === name) ?? {};
+    const { script = '', nodes, specifiedBy = [] } = ofRaft.find((each) => each.name === name) ?? {};
     const syncs = specifiedBy.filter((rule) => rule === 'PersistentBeforeAnswer');
     const [section = ''] = own.properties;
     const shared: CaseDefinition = {
       name,
       section,
       script,
+      nodes,
       specifiedBy: syncs,
+      checkedBy: [section],
       // No message shows what a new leader reports to itself.
-      harms: section === 'PromiseComplete' ? ['ChosenKept'] : [],
+      harms: section === 'PromiseComplete' ? ['ChosenKept'] : section === 'Linearizability' ? [section] : [],
       mistakes: [],
       protocols: [...NOT_ZAB, 'zab'],
       ...own,

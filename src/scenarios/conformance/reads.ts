@@ -1,4 +1,4 @@
-import { type CaseDefinition, S2_TAKES_OVER, UNANNOUNCED, WITH_FAST_READS } from './case.js';
+import { type CaseDefinition, S2_TAKES_OVER, takesOverWith, UNANNOUNCED, WITH_FAST_READS } from './case.js';
 
 const OF_READS = { properties: ['Linearizability'], settings: WITH_FAST_READS } as const;
 
@@ -136,10 +136,16 @@ export const READ_CASES: readonly CaseDefinition[] = [
   {
     ...OF_READS,
     name: 'read-with-minority',
-    rule: 'Two of five nodes do not confirm a read.',
+    rule: 'Fewer nodes than a quorum do not confirm a read.',
     mistakes: ['any-follower-confirms'],
     section: 'thesis §6.4',
-    script: readAmongFew('', 'S2', 'S4 and S5'),
+    nodes: 5,
+    script(quorums) {
+      if (takesOverWith('S3', 'S4 S5', quorums)) return readAmongFew('', 'S2', 'S4 and S5');
+      // The next leader needs all other nodes.
+      const deposed = takesOverWith('S3', 'S4 S5 S2', quorums);
+      return deposed && atDeposedLeader('', deposed, 'read at S1');
+    },
   },
   {
     ...OF_READS,

@@ -7,6 +7,7 @@ export const TRANSFER_CASES: readonly CaseDefinition[] = [
     name: 'failed-transfer',
     rule: 'A leader gives up a transfer that does not end, and takes updates again.',
     mistakes: ['never-gives-up-transfer'],
+    checkedBy: ['TransferTimeout'],
     section,
     properties: [],
     script: [
@@ -18,18 +19,21 @@ export const TRANSFER_CASES: readonly CaseDefinition[] = [
     name: 'interrupted-transfer',
     rule: 'A leader that is deposed during a transfer takes updates when it leads again.',
     mistakes: ['transfer-outlasts-term'],
-    section,
+    section: 'after thesis §3.10',
     properties: [],
-    // While the leader backs off from S2, its earlier tries may pile up.
+    // While the leader backs off from S2, its earlier tries may pile up. A paused leader may give its transfer up as it resumes,
+    // so one follows that succeeds.
     script: `S1 commits 1 with S3; S1 keeps S3 as a follower; ${'an election timeout passes; '.repeat(3)}
              S1 tries to transfer to S2!; S1 tries to transfer to S2?; S1 tries to transfer to S2?; S1 loses S3 as a follower
              S1 pauses; S3 is elected by S2; S3 replicates to S2; S1 resumes; S3 replicates to S1
-             S1 is elected by S3 and S2; the cluster recovers`,
+             S1 is elected by S3 and S2; the cluster recovers
+             S1 transfers to S2?; S2 is elected by S1?; S2 replicates to S1?; S1 is elected by S2 and S3?; the cluster recovers`,
   },
   {
     name: 'transfer-to-shorter-log',
     rule: 'A voter compares the logs, even if a transfer has sent the candidate.',
     mistakes: ['trusts-transfer'],
+    checkedBy: ['VoteImpliesUpToDate'],
     covers: ['votes-for-target-blindly'],
     section,
     properties: ['LeaderCompleteness'],

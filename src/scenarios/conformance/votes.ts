@@ -1,4 +1,4 @@
-import { behindLeader, type CaseDefinition, isRefused, WITH_PRE_VOTES } from './case.js';
+import { behindLeader, type CaseDefinition, isRefused, some, takesOverWith, WITH_PRE_VOTES } from './case.js';
 
 const ONE_LEADER = ['VoteOnce', 'ElectionSafety'] as const;
 const COMPLETE = ['LeaderCompleteness'] as const;
@@ -37,6 +37,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'one-vote',
     rule: 'A node votes for one candidate in a term.',
     mistakes: ['votes-twice'],
+    checkedBy: ['VoteOnce'],
     section: '§5.2',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
@@ -47,6 +48,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'own-vote',
     rule: 'A candidate has voted for itself.',
     mistakes: ['no-own-vote'],
+    checkedBy: ['VoteOnce'],
     section: '§5.2',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
@@ -59,6 +61,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-heartbeat',
     rule: "A node keeps its vote when it hears from that term's leader.",
     mistakes: ['heartbeat-clears-vote'],
+    checkedBy: ['VoteOnce'],
     section: '§5.2',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
@@ -76,6 +79,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-crash',
     rule: 'A vote survives a crash.',
     mistakes: ['forgets-vote'],
+    checkedBy: ['VoteSurvivesRestart'],
     section: 'Figure 2',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: ONE_LEADER,
@@ -86,6 +90,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-power-failure',
     rule: 'A vote is on disk before it is sent.',
     mistakes: ['vote-unsynced', 'no-folder-sync'],
+    checkedBy: ['VoteImpliesDurable', 'VoteSurvivesRestart'],
     section: 'Figure 2',
     specifiedBy: ['HandleRequestVoteRequest', 'PersistentBeforeAnswer'],
     properties: ONE_LEADER,
@@ -96,6 +101,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'shorter-log',
     rule: 'A node refuses a candidate whose log ends earlier in the same term.',
     mistakes: ['compares-only-terms'],
+    checkedBy: ['VoteImpliesUpToDate'],
     section: '§5.4.1',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: COMPLETE,
@@ -106,6 +112,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'longer-older-log',
     rule: 'A node refuses a candidate whose log is longer, but ends in an earlier term.',
     mistakes: ['compares-only-lengths'],
+    checkedBy: ['VoteImpliesUpToDate'],
     section: '§5.4.1',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: COMPLETE,
@@ -116,6 +123,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'vote-after-pre-vote',
     rule: 'A node compares the logs again after its pre-vote.',
     mistakes: ['trusts-pre-vote'],
+    checkedBy: ['VoteImpliesUpToDate'],
     section: '§5.4.1',
     specifiedBy: ['HandleRequestVoteRequest'],
     properties: COMPLETE,
@@ -133,6 +141,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'late-pre-vote',
     rule: 'A candidate does not count a pre-vote as a vote.',
     mistakes: ['counts-pre-votes'],
+    checkedBy: ['ElectionQuorum'],
     section: '§5.2',
     specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety'],
@@ -145,6 +154,7 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
     name: 'half-of-the-votes',
     rule: 'Two of four nodes elect no leader.',
     mistakes: ['half-elects'],
+    checkedBy: ['ElectionQuorum'],
     section: '§5.2',
     specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety'],
@@ -163,35 +173,49 @@ export const VOTE_CASES: readonly CaseDefinition[] = [
   },
   {
     name: 'minority-of-the-votes',
-    rule: 'Two of five nodes elect no leader, however often one of them votes.',
+    rule: 'Fewer nodes than a quorum elect no leader, however often they vote.',
     mistakes: ['counts-votes-twice'],
+    checkedBy: ['ElectionQuorum', 'QuorumDistinct'],
     section: '§5.2',
     specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety', ...COMPLETE],
-    script: `S4 asks S5 for a vote!; S4 asks S5 for a vote; S4 does not lead
-             then; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3; S4 reaches the term of S1
-             S4 asks S5 for a vote; read at S4 with S5`,
+    nodes: 5,
+    script(quorums) {
+      const few = some('S5 S3 S2', quorums.election - 2);
+      if (!few) return quorums.election > 1 ? 'S4 campaigns again; S4 does not lead' : [];
+      const asks = `S4 asks ${few} for a vote`;
+      return `${few === 'S5' ? 'S4 or S5 asks the other for a vote' : asks}!; ${asks}; S4 does not lead
+              then; ${takesOverWith('S1', 'S2 S3 S5', quorums)}; S4 reaches the term of S1; ${asks}; read at S4 with ${few}`;
+    },
   },
   {
     name: 'votes-of-two-terms',
     rule: 'A candidate forgets its votes when it campaigns again.',
     mistakes: ['keeps-votes'],
+    checkedBy: ['ElectionQuorum'],
     section: '§5.2',
     specifiedBy: ['BecomeLeader'],
     properties: ['ElectionSafety', ...COMPLETE],
-    script: [
-      `S4 asks S3 for a vote; S4 campaigns again; S4 asks S5 for a vote; S4 does not lead
-       then; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3; read at S4 with S5`,
-      // This shows more harm. But with pre-votes, S4 can campaign only while its log is as good as the others'.
-      `S4 asks S3 for a vote; S1 is elected by S2 and S3; S1 commits 1 with S2 and S3
-       S4 reaches the term of S1; S4 asks S5 for a vote; S4 does not lead; then; read at S4 with S5`,
-    ],
+    nodes: 5,
+    script(quorums) {
+      const first = some('S3 S2 S1', quorums.election - 2);
+      if (!first) return [];
+      const rival = takesOverWith('S1', 'S2 S3 S5', quorums);
+      return [
+        `S4 asks ${first} for a vote; S4 campaigns again; S4 asks S5 for a vote; S4 does not lead
+         then; ${rival}; read at S4 with S5`,
+        // This shows more harm. But with pre-votes, S4 can campaign only while its log is as good as the others'.
+        `S4 asks ${first} for a vote; ${rival}
+         S4 reaches the term of S1; S4 asks S5 for a vote; S4 does not lead; then; read at S4 with S5`,
+      ].slice(0, rival.includes('S5') ? 1 : 2);
+    },
   },
   {
     name: 'campaign-in-earlier-term',
     rule: 'A node tells a candidate of an earlier term its own, also in answer to a pre-vote.',
     mistakes: ['drops-old-pre-votes'],
-    section: 'thesis §9.6',
+    checkedBy: ['PreVoteAnswered'],
+    section: 'after thesis §9.6',
     properties: [],
     settings: WITH_PRE_VOTES,
     script: `closed links lose their messages; S1 keeps S2 as a follower; S1 transfers to S3; an election timeout passes

@@ -14,12 +14,32 @@ export interface Played {
   readonly violations: readonly string[];
 }
 
-/** Plays cases as `assay run --scenario conformance` does. */
+/** An episode that leaves behind what earlier cases do in a hunt: later terms, other leaders, a restart and longer logs. */
+function earlierEpisode(like: ConformanceCase): ConformanceCase {
+  const roles = Array.from({ length: like.nodes }, (_, at) => `S${at + 1}`);
+  const takesOver = (node: string): string => {
+    const others = roles.filter((role) => role !== node).join(' and ');
+    return `${node} is elected by ${others}; ${node} commits 2 with ${others}`;
+  };
+  return {
+    ...like,
+    name: 'earlier',
+    specifiedBy: [],
+    script: `try; ${takesOver('S2')}; S1 restarts; ${takesOver('S3')}`,
+  };
+}
+
+/**
+ * Plays cases as `assay run --scenario conformance` does.
+ *
+ * @param cluster `used`: the first run begins with another episode, as in a hunt
+ */
 export async function playCases(
   cases: readonly ConformanceCase[],
   { name, design, batch }: Design,
   mistake: string,
   seed: number,
+  cluster: 'fresh' | 'used' = 'fresh',
 ): Promise<Played> {
   const [server, catalogue] =
     name === PAXOS.name
@@ -29,7 +49,8 @@ export async function playCases(
   const suite = (await Suite.of(drawer, undefined, cases)) as Suite;
   const violations: string[] = [];
   for (let [runs, [due]] = [0, suite.batchesOf(suite.open())]; due; [due] = suite.batchesOf(suite.open())) {
-    const record = await run(await suite.runOf(due, hash32(`run ${runs++}`, seed)), {
+    const earlier = cluster === 'used' && runs === 0 ? due.slice(0, 1).map(earlierEpisode) : [];
+    const record = await run(await suite.runOf([...earlier, ...due], hash32(`run ${runs++}`, seed)), {
       catalogue,
       needsOnlyVerdict: true,
       limits: { endsAtViolation: true },

@@ -45,18 +45,22 @@ const SAMPLE = [
 ] as const;
 
 /** The results of seeds up to the first with the wanted one, so that no test needs a lucky seed. A correct server has no violation. */
-async function resultsUntil(wanted: string, ...cell: [ConformanceCase[], Design, string]): Promise<unknown[]> {
+async function resultsUntil(
+  wanted: string,
+  cell: [ConformanceCase[], Design, string],
+  cluster?: 'used',
+): Promise<unknown[]> {
   const results: unknown[] = [];
   while (results.length < 4 && !results.includes(wanted)) {
-    const { rows, violations } = await playCases(...cell, results.length + 1);
+    const { rows, violations } = await playCases(...cell, results.length + 1, cluster);
     if (cell[2] === 'none') expect(violations).toEqual([]);
     results.push(rows[0]?.result);
   }
   return results;
 }
 
-async function expectCaught(played: ConformanceCase, design: Design, mistake: string): Promise<void> {
-  const results = await resultsUntil('failed', [played], design, mistake);
+async function expectCaught(played: ConformanceCase, design: Design, mistake: string, cluster?: 'used'): Promise<void> {
+  const results = await resultsUntil('failed', [[played], design, mistake], cluster);
   expect(results).toContain('failed');
   expect(results).not.toContain('passed');
 }
@@ -82,8 +86,6 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     ['compares-only-terms', 'shorter-log'],
     ['compares-only-lengths', 'longer-older-log'],
     ['half-is-enough', 'half-of-the-votes'],
-    ['half-elects', 'half-of-the-votes'],
-    ['half-is-enough', 'commit-by-half'],
     ['counts-unsynced-self', 'entry-of-leader'],
     ['keeps-votes', 'votes-of-two-terms'],
     ['counts-old-votes', 'late-vote-at-candidate'],
@@ -96,14 +98,49 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     ['answers-by-index', 'replaced-entries'],
     ['acknowledges-own-log', 'longer-log-of-follower'],
     ['credits-whole-log', 'entry-after-acknowledgement'],
-    ['keeps-match', 'reelected-leader'],
-    ['counts-old-acknowledgements', 'late-acknowledgement-of-replaced-entries'],
     ['reads-locally', 'read-at-deposed-leader'],
     ['reads-locally', 'read-at-new-leader'],
     ['reads-locally', 'read-with-minority'],
   ])('that makes the mistake %s fails the case %s', async (mistake, name) => {
     const design = DESIGNS.find((each) => canMake(each, mistake, caseNamed(name))) as Design;
     await expectCaught(caseNamed(name), design, mistake);
+  });
+
+  it.each([
+    ['waits-for-tick', 0, 'half-is-enough', 'commit-by-half'],
+    ['pre-vote', 0, 'half-elects', 'half-of-the-votes'],
+    ['no-op', 1, 'keeps-match', 'reelected-leader'],
+    ['no-op', 2, 'counts-old-acknowledgements', 'late-acknowledgement-of-replaced-entries'],
+  ])(
+    'of the design %s, with batches of %i and the mistake %s, fails %s on a used cluster',
+    (design, batch, mistake, name) => expectCaught(caseNamed(name), { name: design, design, batch }, mistake, 'used'),
+  );
+
+  it('is seen to lead although it sends nothing until its next tick', async () => {
+    const server = await switchRaft({ design: 'waits-for-tick', mistake: 'half-elects' });
+    const { cases } = await playSteps(server, raftSteps('S2 asks S4 for a vote; S2 does not lead'));
+    expect(cases).toMatchObject([{ result: 'departed', departure: 'S2 does not lead' }]);
+  });
+
+  describe('whose adapter declares that all nodes but one elect, and two commit', () => {
+    const flexible = { name: 'flexible', design: 'flexible', batch: 0 };
+
+    it('gets cases that fit those quorums', async () => {
+      const names = ['commit-by-minority', 'votes-of-two-terms', 'reelected-leader'];
+      const { rows, violations } = await playCases(names.map(caseNamed), flexible, 'none', 1);
+      expect([violations, rows.map(({ result }) => result)]).toEqual([[], ['passed', 'passed', 'ruled-out']]);
+      const mistaken = await resultsUntil('departed', [[caseNamed('votes-of-two-terms')], flexible, 'keeps-votes']);
+      expect(mistaken).toContain('departed');
+      expect(mistaken).not.toContain('passed');
+    });
+
+    it.each([
+      ['write 1 at S1; S1 replicates to S5; S1 has committed nothing', 'ruled-out', '2 nodes may commit'],
+      ['S3 is elected by S4 and S5', 'not-reached', '4 nodes must elect'],
+    ])('has the script "%s" %s', async (script, result, why) => {
+      const { cases } = await playSteps(await switchRaft({ design: 'flexible' }), raftSteps(script));
+      expect(cases).toMatchObject([{ result, reason: `by the adapter's quorums, ${why}` }]);
+    });
   });
 
   it.each(SAMPLE)(
@@ -113,7 +150,7 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
       const [mistake = ''] = played.mistakes;
       expect(canMake(own, mistake, played)).toBe(true);
       await expectCaught(played, own, mistake);
-      expect(await resultsUntil('passed', [played], own, 'none')).toContain('passed');
+      expect(await resultsUntil('passed', [[played], own, 'none'])).toContain('passed');
     },
   );
 
@@ -144,7 +181,7 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
       1,
     );
     // The messages may already prove a violation.
-    if (rows[0]?.result !== 'failed') expect(rows).toMatchObject([{ result: 'not-reached', departure: witness }]);
+    if (rows[0]?.result !== 'failed') expect(rows).toMatchObject([{ result: 'departed', departure: witness }]);
     expect(rows[0]?.result).not.toBe('passed');
   });
 
@@ -152,6 +189,7 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     ['S2 has refused S3', 'no request of S3 has reached S2'],
     ['S2 has rejected S1', 'no request of an earlier term has reached S2'],
     ['S1 has committed nothing', 'no message has shown S1 as a leader with an uncommitted entry'],
+    ['S2 does not lead', 'S2 has asked for no vote'],
     ['S2 still leads', 'S2 has stepped down'],
     ['S2 has got a snapshot', 'S2 has got no snapshot that Assay could see'],
     ['S1 was behind', 'S1 knew of all commits'],
@@ -190,7 +228,7 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
 
   it.each([
     ['none', { result: 'passed' }, 'valid'],
-    ['half-elects', { result: 'not-reached', departure: 'BecomeLeader' }, 'unknown'],
+    ['half-elects', { result: 'departed', departure: 'BecomeLeader' }, 'unknown'],
   ])('with the mistake %s has, for a script that shows no harm, %j', async (mistake, result, verdict) => {
     const steps = raftSteps('S2 asks S4 for a vote', { rules: ['BecomeLeader'] });
     expect(await playSteps(await switchRaft({ mistake }), steps)).toMatchObject({ verdict, cases: [result] });

@@ -23,6 +23,7 @@ it.each([
   ['member-learner-decides', 'commit-by-learner'],
   ['member-change-before-term-commit', 'change-at-new-leader'],
   ['member-changes-overlap', 'overlapping-changes'],
+  ['member-uses-committed-configuration', 'change-after-restart'],
 ])('the reference with %s fails the case %s, and passes it without', async (mutant, name) => {
   const record = await playCase({ system: 'raft', systemOptions: { mutant } }, name);
   expect(record.cases?.[0]?.result).toBe('failed');

@@ -19,7 +19,7 @@ import { propertiesOfCampaign } from '../../../src/results/properties/table.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { countEpisodes, type RunOptions } from '../../../src/results/store/run-record.js';
 import { joinSuites, suiteSchema } from '../../../src/results/store/suite.js';
-import { describeSuite } from '../../../src/results/words/describe-suite.js';
+import { describeDepartures, describeSuite } from '../../../src/results/words/describe-suite.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { ALL_CASES, CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
 import { casesIn, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
@@ -226,11 +226,40 @@ describe('a run of cases', () => {
     });
   });
 
-  it('gives no second try to a case beside a departure from its rule', async () => {
-    const suite = await suiteFor({});
-    const cases = [{ name: FIRST.name, result: 'not-reached', departure: 'BecomeLeader', elections: 2 } as const];
-    suite.learn([FIRST], { verdict: 'valid', cases });
-    expect(suite.open()).not.toContain(FIRST);
+  describe('in which a node departs from the rule without harm', () => {
+    const name = FIRST.name;
+    const departed = { name, result: 'departed', step: 'S2 does not lead', reason: 'S2 leads', elections: 2 } as const;
+
+    it.each([
+      ['passed', 'departed'],
+      ['not-reached', 'departed'],
+      ['departed', 'departed'],
+      ['failed', 'failed'],
+    ] as const)(
+      'is followed by one run of that case alone. If that has %s, the case has %s',
+      async (second, result) => {
+        const suite = await suiteFor({});
+        suite.learn([FIRST], { verdict: 'valid', cases: [departed] });
+        expect(suite.batchesOf(suite.open())[0]).toEqual([FIRST]);
+        suite.learn([FIRST], { verdict: 'valid', cases: [{ name, result: second, elections: 1 }] });
+        expect(suite.rowOf(name).result).toBe(result);
+        expect(suite.open()).not.toContain(FIRST);
+      },
+    );
+
+    it("makes a hunt play that case alone, warn, and withhold its ticks, whatever another shard's result", async () => {
+      const departing: Change = (names) => ({
+        cases: names.map((each) => (each === name ? departed : { name: each, result: 'passed', elections: 2 })),
+      });
+      const { record, made } = await hunted(ETCD, { runs: UP_TO_LOT + 2 }, departing);
+      expect(made.map(casesIn).filter((names) => names.includes(name))[1]).toEqual([name]);
+      expect(partly(record).toSorted()).toEqual(ROWS[0]?.properties.toSorted());
+      const other = await suiteFor({});
+      other.learn([FIRST], { verdict: 'valid', cases: [{ name, result: 'passed', elections: 1 }] });
+      expect(describeDepartures(joinSuites([other.state, record.conformance]))).toEqual([
+        `warning: a node departed from the rule of the case ${name} (at "S2 does not lead": S2 leads). ${FIRST.rule}`,
+      ]);
+    });
   });
 
   it('passes no case if a check of safety was undecided', async () => {

@@ -1,8 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DEFECTS } from '../../../spec/raft/defects.js';
+import { RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { parseScripts, WITNESSES } from '../../../src/core/contracts/raft-steps.js';
-import { ALL_CASES, CONFORMANCE_CASES } from '../../../src/scenarios/conformance/index.js';
+import {
+  ALL_CASES,
+  CONFORMANCE_CASES,
+  findCase,
+  fittedTo,
+  stepsOfCase,
+} from '../../../src/scenarios/conformance/index.js';
 import { canMake, DESIGNS } from '../../bench/suite/designs.js';
 import { ONLY_HUNTED } from '../../bench/suite/reported.js';
 
@@ -38,6 +45,34 @@ it('each way of each case ends its situation with a witness', () => {
     parseScripts(script).some(({ steps }) => !(`${steps.at(-1)?.verb}` in WITNESSES)),
   );
   expect(lacking.map(({ name }) => name)).toEqual([]);
+});
+
+it('the rules by which a case is checked exist, and a crash or a standstill has its node', () => {
+  expect(RULES).toEqual(expect.arrayContaining(CONFORMANCE_CASES.flatMap(({ checkedBy = [] }) => checkedBy)));
+  const untargeted = ALL_CASES.filter(
+    ({ harms, target }) => harms?.some((harm) => /crash|standstill/.test(harm)) && !target,
+  );
+  expect(untargeted).toEqual([]);
+});
+
+it('a case keeps its size and its witness with any quorums that meet, and is known by those steps', () => {
+  const fitted = ALL_CASES.filter(({ scriptFor }) => scriptFor).flatMap((written) =>
+    Array.from({ length: written.nodes ** 2 }, (_, at) => ({
+      election: 1 + (at % written.nodes),
+      commit: 1 + Math.floor(at / written.nodes),
+    }))
+      .filter(({ election, commit }) => election + commit > written.nodes)
+      .map((quorums) => ({ written, quorums, own: fittedTo(written, quorums) })),
+  );
+  expect(new Set(fitted.map(({ own }) => own === undefined))).toEqual(new Set([true, false]));
+  for (const { written, quorums, own } of fitted) {
+    if (!own) continue;
+    const [step] = stepsOfCase(own, []);
+    expect(step?.nodes).toBe(written.nodes);
+    for (const { steps } of parseScripts(own.script)) expect(WITNESSES).toHaveProperty(`${steps.at(-1)?.verb}`);
+    const cluster = { protocol: written.protocols?.[0], quorums };
+    expect(findCase(own.name, String(step?.options.script), cluster)?.rule).toBe(written.rule);
+  }
 });
 
 it("each mistake of the matrix's server is named by a case, on some design, or is listed as having none", () => {

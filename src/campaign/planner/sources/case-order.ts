@@ -32,5 +32,5 @@ export function orderedBatches(suite: Suite, due: Cases, triesOf: (each: Conform
 /** Lowest for a case that is from the paper, and stands for a guard of the specification. Snapshots need runs of their own. */
 function tierOf({ section, covers, settings, needs }: ConformanceCase): number {
   if (settings?.outrunsLog || needs.includes('remove-member')) return 3;
-  return Number(section.startsWith('thesis')) + Number(covers === undefined);
+  return Number(section.includes('thesis')) + Number(covers === undefined);
 }

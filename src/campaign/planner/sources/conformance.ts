@@ -92,18 +92,21 @@ export class ConformanceRuns implements Source {
     const { batches, suite, allowance, followed, firstNumber = Infinity } = this;
     const { overlap, record, options, state, episodes } = this.search;
     if (next < firstNumber + batches.length || this.playing.size > 0) return undefined;
-    if (!allowance.allowsRun(isInPrefix)) return undefined;
     const own = batches
       .filter((_, index) => isOfShard((firstNumber + index - 1) % overlap.shares, record.shard))
       .flat();
     const open = suite.open();
     const due = this.due.filter((each) => own.includes(each) && open.includes(each));
+    // A wrong decision is the best lead that a hunt can have.
+    const departed = due.filter(({ name }) => suite.needsFreshCluster(name));
+    if (departed.length === 0 && !allowance.allowsRun(isInPrefix)) return undefined;
     // A case that was not reached is costly, so its second try waits for the others' first, and for the standard scenarios.
     const unplayed = due.filter(({ name }) => suite.rowOf(name).result === 'unplayed');
-    if (unplayed.length === 0 && episodes && isInPrefix) return undefined;
+    const first = departed.length > 0 ? departed : unplayed;
+    if (first.length === 0 && episodes && isInPrefix) return undefined;
     const inARow = followed.before === next ? followed.runs : 0;
-    if (inARow >= (unplayed.length > 0 && episodes && isInPrefix ? MOST_IN_A_ROW : 1)) return undefined;
-    const [batch = []] = suite.batchesOf(unplayed.length > 0 ? unplayed : due);
+    if (inARow >= (first.length > 0 && episodes && isInPrefix ? MOST_IN_A_ROW : 1)) return undefined;
+    const [batch = []] = suite.batchesOf(first.length > 0 ? first : due);
     const seed = hash32(batch.map(({ name }) => `${name} ${suite.rowOf(name).tries}`).join(), options.seed);
     const plan = await this.planOf(batch, seed);
     this.followed = { before: next, runs: inARow + 1 };

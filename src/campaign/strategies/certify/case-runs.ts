@@ -68,7 +68,7 @@ export class CaseRuns {
     }
   }
 
-  /** Plays what a violation has cut off, and what was not reached. Call it when all runs have ended. */
+  /** Plays what a violation has cut off, what was not reached, and what showed a departure. Call it when all runs have ended. */
   *laterRounds(): Generator<Gap | 'wait'> {
     for (let round = 0; round < MORE_ROUNDS && this.open().length > 0; round++) {
       yield* this.round();

@@ -9,6 +9,7 @@ import { reportUrlOf } from './report-link.js';
 export const CASE_MARKS: Readonly<Record<CaseRow['result'], Mark>> = {
   passed: 'valid',
   failed: 'invalid',
+  departed: 'warning',
   'not-reached': 'unknown',
   'ruled-out': 'not-judged',
   unplayed: 'not-judged',

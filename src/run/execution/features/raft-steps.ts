@@ -44,9 +44,12 @@ export function addRaftSteps({ run, cluster, clock, injector }: Testbed, clients
   });
   hooks.add({
     prolongsLoad: () => true,
-    recordFields: ({ checks }) => ({ cases: casesOf(player.played, checks, wire.view.protocol) }),
+    recordFields: ({ checks }) => ({
+      cases: casesOf(player.played, checks, { protocol: wire.view.protocol, quorums: run.quorums }),
+    }),
   });
-  const played = () => player.played.map(({ attempts, endedUs }) => ({ attempts, endedUs }));
+  const played = () =>
+    player.played.map(({ attempts, endedUs }) => ({ attempts: attempts.map(({ steps }) => steps), endedUs }));
   hooks.add({ recordFields: ({ checks }) => (findingsOf(checks).length > 0 ? { playedScripts: played() } : {}) });
   hooks.add({ explain: (checks) => withScriptResults(checks, player.played) });
   return player;

@@ -1,4 +1,4 @@
-import { majority, type NodeId } from '../../../core/kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { Actor } from './actor.js';
@@ -18,7 +18,8 @@ export function* termsByLot(actor: Actor, cast: readonly NodeId[], random: Rando
   const roles = (nodes: readonly NodeId[]) => nodes.map(role).join(' and ');
   const peersOf = (node: NodeId) =>
     random.shuffle(cast.filter((other) => other !== node && !stage.isHeld(node, other)));
-  const needed = majority(cast.length) - 1;
+  const { election, commit } = stage.context.quorums;
+  const [needed, backers] = [Math.max(1, election - 1), Math.max(1, commit - 1)];
   const mayHold = () => stage.held.length === 0 && random.chance(0.2);
 
   const may = (kind: FaultKind) => processes.faults.kinds.includes(kind);
@@ -99,8 +100,8 @@ export function* termsByLot(actor: Actor, cast: readonly NodeId[], random: Rando
           [`write 1 at ${own}`, `${own} replicates to ${roles(some)}`],
           [`${own} replicates to ${roles(some)}`, `${own} sends a heartbeat`],
           [`${own} reaches ${role(one)} once`],
-          inTerm.length < needed ? [] : [`${own} commits 1 with ${roles(inTerm.slice(0, needed))}`],
-          inTerm.length < needed ? [] : [`read at ${own} with ${roles(inTerm.slice(0, needed))}`],
+          inTerm.length < backers ? [] : [`${own} commits 1 with ${roles(inTerm.slice(0, backers))}`],
+          inTerm.length < backers ? [] : [`read at ${own} with ${roles(inTerm.slice(0, backers))}`],
         ]);
       if (random.chance(0.3)) yield* accidents();
     }

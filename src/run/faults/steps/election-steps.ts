@@ -1,8 +1,8 @@
-import { majority, type NodeId } from '../../../core/kernel/ids.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
 import { allLinks } from '../../../core/ports/faults.js';
 import { fits, isCampaign, type MessagePattern } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
-import { type Actor, electionUs, linger, REACTION_US, type StepTable } from './actor.js';
+import { type Actor, electionUs, linger, REACTION_US, requireQuorum, type StepTable } from './actor.js';
 import { between, MissingFeature, type Opening, type Stage, Stall, stallOf } from './stage.js';
 
 /**
@@ -65,7 +65,7 @@ async function canvass(
     const stale = voters.some((voter) => stage.view.of(voter).role === 'leader') ? [{ belowTerm: own.term }] : [];
     const out = isPreVote && own.term > highest() ? [] : [REQUEST, REJECTION, ...refusals, ...deposed];
     const ofVoters = between(candidate, voters, out, [...back, ...stale]);
-    const areEnough = voters.length + 1 >= majority(stage.context.nodes.length);
+    const areEnough = voters.length + 1 >= stage.context.quorums.election;
     return areEnough || isPreVote ? ofVoters : [...ofVoters, ...preVoting(actor, candidate)()];
   };
   const campaigns = campaignCounter([candidate, ...voters]);
@@ -166,7 +166,9 @@ function unlessRefused(actor: Actor, candidate: NodeId, voters: readonly NodeId[
 async function elect(actor: Actor, node: NodeId, voters: readonly NodeId[]): Promise<void> {
   const { view } = actor.stage;
   const leads = () => view.leader === node && voters.every((voter) => view.of(voter).term === view.of(node).term);
-  if (!leads()) await canvass(actor, node, voters, unlessRefused(actor, node, voters, leads));
+  if (leads()) return;
+  requireQuorum(actor, 'election', voters.length + 1);
+  await canvass(actor, node, voters, unlessRefused(actor, node, voters, leads));
 }
 
 /** Lets all messages pass among some nodes. */
@@ -179,9 +181,9 @@ async function ask(actor: Actor, candidate: NodeId, voters: readonly NodeId[]): 
   const { view } = actor.stage;
   const [isAnswered, elections] = [verdicts(actor, candidate, voters), view.elections];
   const leads = () => view.elections > elections && view.of(candidate).role === 'leader';
-  const { clock, nodes } = actor.stage.context;
+  const { clock, quorums } = actor.stage.context;
   // Where an election comes before the promises, too few nodes never get as far as a request.
-  const areFew = view.protocol && voters.length + 1 < majority(nodes.length);
+  const areFew = view.protocol && voters.length + 1 < quorums.election;
   const untilUs = areFew ? clock.nowUs() + 3 * electionUs(actor) : Infinity;
   let hasPrepared = false;
   const hasWaited: Goal = ({ phase, from, to, kind }) => {
@@ -284,6 +286,7 @@ export const ELECTION_STEPS = {
     if (!view.traits.electsBestLog && !(await stallOf(() => elect(actor, nodes[0], nodes.slice(1))))) return;
     const goal = () => view.ledTerm > ledTerm && nodes.includes(view.leader ?? '');
     await actor.stage.until({ openings: among(nodes), goal, missed: 'neither was elected' });
+    actor.isExchanged = view.leader === nodes[1];
   },
 
   async electUntil({ stage }, [node, voter], { message: type, phase }) {
@@ -308,6 +311,19 @@ export const ELECTION_STEPS = {
   },
 
   ask: (actor, [node, ...voters]) => ask(actor, node, voters),
+
+  async askAny(actor, [node, other]) {
+    const { view } = actor.stage;
+    const { term } = view.of(other);
+    const before = view.of(node).vote;
+    const stall = await stallOf(() => ask(actor, node, [other]));
+    // A failure detector may insist on its choice.
+    const hasAsked = view.of(node).vote !== before && view.of(node).vote?.candidate === node;
+    const { vote } = view.of(other);
+    if (view.protocol && !hasAsked && vote?.candidate === other && vote.term >= term) actor.isExchanged = true;
+    else if (stall) throw stall;
+    if (actor.isExchanged) await ask(actor, other, [node]);
+  },
 
   async askAtOnce({ stage, timeoutUs = 0 }, [node, voter]) {
     await stage.until({
@@ -391,7 +407,9 @@ export const ELECTION_STEPS = {
     };
     const openings = () => [{ from: node, to: voter, passes }, ...back()];
     await stage.until({ openings, goal, missed: `${voter} got no such request, or gave no answer` });
-    await linger(actor, () => own.role === 'leader', [{ from: voter, to: node, passes, isExact: true }]);
+    // The voter's own requests for pre-votes may wait in front of its answer.
+    const answers = [...passes, { kind: 'PreVote' } as const];
+    await linger(actor, () => own.role === 'leader', [{ from: voter, to: node, passes: answers, isExact: true }]);
   },
 
   async holdPreVote(actor, [from, to]) {

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { fits, type MessagePattern } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
-import { type Actor, electionUs, linger, REACTION_US, type StepTable } from './actor.js';
+import { type Actor, electionUs, linger, REACTION_US, requireQuorum, type StepTable } from './actor.js';
 import { ANSWER, Replication } from './replication.js';
 import { between, MissingFeature, Stall } from './stage.js';
 
@@ -50,6 +50,7 @@ async function commit(
 ): Promise<void> {
   const replication = new Replication(actor, node, followers);
   const { stage } = actor;
+  requireQuorum(actor, 'commit', followers.length + 1);
   if (stage.view.traits.servesOnlyInSync) await replication.untilReplicated();
   for (let [left, refusals] = [count, 0]; left > 0; ) {
     // A new leader may refuse updates until it has committed an entry of its term.
@@ -97,7 +98,7 @@ export const LOG_STEPS = {
   write: (actor, [node], { count }) => write(actor, node, count),
   writeSameKey: (actor, [node]) => write(actor, node, 1, true),
 
-  replicate: (actor, [node, ...followers]) => new Replication(actor, node, followers).untilReplicated(),
+  replicate: (actor, [node, ...followers]) => new Replication(actor, node, followers).untilAllReplicated(),
 
   async sendLog(actor, [node, follower]) {
     if (!(await offerLog(actor, node, follower)))

@@ -41,6 +41,10 @@ interface Update {
 export class StepOperations {
   /** The answers to the reads of the latest step that has read. */
   latestReads: Promise<readonly (Answer | undefined)[]> = Promise.resolve([undefined]);
+  /** Whether one of those is under way. */
+  isReading = false;
+  /** When reads were answered by another node than the one that was asked. */
+  readonly strayReadsUs: Micros[] = [];
   private readonly written: Update[] = [];
   private before = 0;
   private readonly asked: Promise<unknown>[] = [];
@@ -80,19 +84,26 @@ export class StepOperations {
     await Promise.all(this.asked);
   }
 
-  /** Reads the latest keys. */
+  /** Reads the latest keys, and that of the first update which the steps have committed. A snapshot or a retry may spoil it. */
   async read(node: NodeId): Promise<void> {
     const latest = (isAcknowledged: boolean, most: number) =>
       this.written.filter((each) => each.isAcknowledged === isAcknowledged).slice(-most);
-    const reads = [...latest(true, KEYS.acknowledged), ...latest(false, KEYS.inDoubt)].flatMap(
-      ({ operation }) => (operation && this.context.workload.readsOf?.(operation)) ?? [],
+    const earliest = this.written.slice(this.before).find(({ isAcknowledged }) => isAcknowledged);
+    const reads = [...latest(true, KEYS.acknowledged), ...latest(false, KEYS.inDoubt), earliest].flatMap(
+      (update) => (update?.operation && this.context.workload.readsOf?.(update.operation)) ?? [],
     );
     const distinct = [...new Map(reads.map((read) => [JSON.stringify(read), { ...read, node }])).values()];
     const takes = (operation: Operation, skipped: number) => onlyReads(operation) || !this.maySkip(skipped);
-    this.latestReads = Promise.all(
-      (distinct.length > 0 ? distinct : [{ node, takes }]).map((request) => this.ask(request)),
+    const answers = Promise.all(
+      (distinct.length > 0 ? distinct : [{ node, takes }]).map(async (request) => {
+        const answer = await this.ask(request);
+        if ((answer?.node ?? node) !== node) this.strayReadsUs.push(this.context.clock.nowUs());
+        return answer;
+      }),
     );
-    await this.latestReads;
+    [this.latestReads, this.isReading] = [answers, true];
+    await answers;
+    if (this.latestReads === answers) this.isReading = false;
   }
 
   private update(node: NodeId | undefined, key: Operation['key']): Update {

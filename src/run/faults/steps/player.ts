@@ -8,6 +8,7 @@ import {
   type RaftStep,
   type Script,
   SENTENCES,
+  type Verb,
 } from '../../../core/contracts/raft-steps.js';
 import type { System } from '../../../core/contracts/system.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
@@ -50,13 +51,26 @@ interface PlayerContext extends StageContext, OperationsContext, PlacesContext, 
   readonly system: System;
 }
 
+/** One try at a script. It is up to date after each step, because a violation may end the run at any time. */
+export interface Attempt {
+  /** With the times at which they began. */
+  readonly steps: PlayedStep[];
+  /** The nodes that have played S1, S2 and so on. */
+  readonly cast: readonly NodeId[];
+  /** When its decisive step began, and the nodes which that step and the witness name. */
+  decisive?: { readonly timeUs: Micros; readonly nodes: readonly NodeId[] };
+  /** The first witness that has seen a wrong decision. */
+  wrongAt?: Verb;
+  /** When its reads were answered by another node than their step names. A client may choose for itself. */
+  readonly strayReadsUs?: readonly Micros[];
+  /** When its last step ended. */
+  endedUs?: Micros;
+}
+
 /** A script that has begun. It has no outcome if the run has ended before it. */
 export interface PlayedScript extends Pick<NemesisScript, 'text' | 'rules' | 'isOptional' | 'variation'> {
   readonly name: string;
-  /** For each attempt: its steps, with the times at which they began. */
-  readonly attempts: PlayedStep[][];
-  /** For each attempt: the nodes that have played S1, S2 and so on. */
-  readonly casts: (readonly NodeId[])[];
+  readonly attempts: Attempt[];
   elections: number;
   outcome?: Outcome;
   endedUs?: Micros;
@@ -88,7 +102,6 @@ export class ScriptPlayer {
       isOptional,
       variation: script.variation,
       attempts: [],
-      casts: [],
       elections: 0,
     };
     const random = this.context.random.fork(String(this.played.push(played)));
@@ -168,6 +181,8 @@ export class ScriptPlayer {
       committedIndex: commonIndex,
       decision: beginDecision({ stage, committedIndex: commonIndex }),
       recover: async (without) => {
+        if (without && context.quorums.serving >= context.nodes.length)
+          throw new MissingFeature('by its quorums, the cluster needs all its nodes');
         await processes.restoreAll(without);
         const withinUs = Math.min(usFromMs(context.recoveryMs), RECOVERY_PATIENCE * context.patienceUs);
         this.isStuck = !(await this.settle(operations, withinUs, without));
@@ -175,12 +190,13 @@ export class ScriptPlayer {
       },
     };
     const [played, before] = [this.played.at(-1) as PlayedScript, stage.view.elections];
-    played.attempts.push([]);
     const others = context.nodes.filter((node) => node !== leader);
     const highest = favourite ? others.splice(-1) : [];
     const cast = [leader, ...random.shuffle(others)].toSpliced(favourite ?? 0, 0, ...highest);
-    played.casts.push(cast);
+    const attempt: Attempt = { steps: [], cast, strayReadsUs: operations.strayReadsUs };
+    played.attempts.push(attempt);
     const outcome = await act(actor, cast);
+    attempt.endedUs = context.clock.nowUs();
     played.elections += stage.view.elections - before;
     context.wire.recorded = undefined;
     await processes.restoreAll();
@@ -196,7 +212,13 @@ export class ScriptPlayer {
     const varied = new DecisiveStep(this.context, this.played.at(-1) as PlayedScript, script, actor, cast);
     const stalls: Outcome[] = [];
     for (const step of [...steps, ...harm]) {
-      if (step === decisive) actor.decision = beginDecision(actor);
+      // A further situation could repair the cluster.
+      if (this.isStuck && step.mayStall) break;
+      if (step === decisive) {
+        actor.decision = beginDecision(actor);
+        const nodes = [...step.roles, ...(steps.at(-1)?.roles ?? [])].map((role) => cast[role] as NodeId);
+        this.currentAttempt.decisive = { timeUs: this.context.clock.nowUs(), nodes };
+      }
       const stall = await varied.around(step, () => this.stallIn(step, actor, cast));
       if (!stall || (step.mayStall && !(stall instanceof WrongDecision))) continue;
       if (!harm.includes(step) || this.isStuck) stalls.push(outcomeOf(stall, step, cast));
@@ -225,10 +247,15 @@ export class ScriptPlayer {
 
   private async stallIn(step: RaftStep, actor: Actor, cast: NodeId[]): Promise<Stall | undefined> {
     const played: PlayedStep = { text: step.text, timeUs: this.context.clock.nowUs() };
-    this.played.at(-1)?.attempts.at(-1)?.push(played);
+    this.currentAttempt.steps.push(played);
     const stall = await stallOf(() => playStep(actor, step, cast));
     if (stall && !this.context.signal.aborted) played.isStalled = true;
+    if (stall instanceof WrongDecision && played.isStalled) this.currentAttempt.wrongAt ??= step.verb;
     return stall;
+  }
+
+  private get currentAttempt(): Attempt {
+    return this.played.at(-1)?.attempts.at(-1) as Attempt;
   }
 
   /** Commits an entry at all nodes, or at all but one, and resolves with their leader. */
@@ -269,7 +296,7 @@ export class ScriptPlayer {
 
 function outcomeOf(stall: Stall, step: RaftStep, cast: readonly NodeId[]): Outcome {
   return {
-    result: stall instanceof MissingFeature ? 'ruled-out' : 'not-reached',
+    result: stall instanceof MissingFeature ? 'ruled-out' : stall instanceof WrongDecision ? 'departed' : 'not-reached',
     step: step.text,
     reason: stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`),
     recurs: stall.recurs,

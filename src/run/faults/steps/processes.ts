@@ -40,6 +40,10 @@ export class Processes {
     return this.stopped.get(node)?.kind;
   }
 
+  get hasChangedMembers(): boolean {
+    return this.changes.length > 0;
+  }
+
   isFree(node: NodeId): boolean {
     return !this.stopped.has(node) && !this.returning.has(node);
   }

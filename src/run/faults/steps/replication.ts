@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { NO_TERM } from '../../../core/ports/message-patterns.js';
 import type { NodeView, WireEvent } from '../../context/trackers/cluster-view.js';
-import type { Actor } from './actor.js';
+import { type Actor, electionUs } from './actor.js';
 import { between, type Opening, Stall } from './stage.js';
 
 export const ANSWER = { kind: 'AppendEntriesResponse' } as const;
@@ -40,7 +40,7 @@ export class Replication {
   /** Sends updates to the leader. The result says whether all have succeeded. */
   async write(count: number, hasSameKey = false): Promise<boolean> {
     const { expected, operations } = this.actor;
-    const entry = { term: this.term, index: this.target + 1 };
+    const entry = { term: this.term, index: this.target + 1, atMost: this.target + count };
     expected.set(this.node, entry);
     this.actor.writtenIndex = entry.index;
     const isWritten = await operations.write(this.node, count, hasSameKey);
@@ -64,6 +64,21 @@ export class Replication {
 
   untilReplicated(): Promise<void> {
     return this.until(() => this.hasReached(this.target), `${this.node} got no acknowledgement of its whole log`);
+  }
+
+  /**
+   * The same, for all updates that wait. A leader with small batches shows the rest of its log only after an acknowledgement,
+   * and one that joins updates has fewer entries than updates.
+   */
+  async untilAllReplicated(): Promise<void> {
+    const { stage, expected } = this.actor;
+    const mayGrow = (): boolean => {
+      const { term, atMost = 0 } = expected.get(this.node) ?? {};
+      return term === this.term && this.target < atMost;
+    };
+    const goal = () => !this.hasReached(this.target);
+    do await this.untilReplicated();
+    while (mayGrow() && (await stage.watch({ goal, withinUs: electionUs(this.actor) / 8 })));
   }
 
   /** A heartbeat may name no epoch. */

@@ -60,7 +60,7 @@ export interface Wait {
   /** Gets each message until the wait resolves, and is also asked once without any. @throws Stall */
   readonly goal: (event: WireEvent | undefined) => boolean;
   /** Ends the wait too. */
-  readonly or?: Promise<unknown>;
+  readonly or?: Promise<unknown> | undefined;
   /** Completes "within 2 s, …". Absent: the end of the time is no stall. */
   readonly missed?: string;
   /** Default: time for a few elections. */

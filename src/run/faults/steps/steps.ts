@@ -25,12 +25,12 @@ async function release(actor: Actor): Promise<void> {
   if (held.length === 0) throw new Stall('no message is held');
   stage.held = [];
   actor.releasedTo = { ...stage.view.of(held[0]?.to ?? '') };
-  const openings = held.map(({ from, to, pattern }) => ({
-    from,
-    to,
-    passes: [pattern, { belowTerm: pattern.term ?? 0 }],
-    isExact: true,
-  }));
+  const openings = held.map(({ from, to, pattern }) => {
+    // Those for earlier indexes may wait in front of it.
+    const { minIndex, ...alike } = pattern;
+    const ahead = minIndex === undefined ? [] : [{ ...alike, maxIndex: minIndex - 1 }];
+    return { from, to, passes: [pattern, { belowTerm: pattern.term ?? 0 }, ...ahead], isExact: true };
+  });
   const goal = (event: WireEvent | undefined) =>
     event?.phase === 'delivered' &&
     held.some(({ from, to, pattern }) => from === event.from && to === event.to && fits(event.message, [pattern]));
@@ -112,9 +112,8 @@ export async function playStep(actor: Actor, step: RaftStep, cast: NodeId[]): Pr
   actor.stage.step = withNames(step.text, cast);
   // Nothing must pass between two steps, not even while a node crashes.
   if (['pause', 'resume', 'crash', 'losePower', 'restart'].includes(step.verb)) await actor.stage.steer([]);
+  actor.isExchanged = false;
   await STEPS[step.verb](actor, step.roles.map((role) => cast[role]) as unknown as Cast, step);
-  if (step.verb !== 'electAny') return;
   const [first = 0, second = 0] = step.roles;
-  if (actor.stage.view.leader === cast[second])
-    [cast[first], cast[second]] = [cast[second] as NodeId, cast[first] as NodeId];
+  if (actor.isExchanged) [cast[first], cast[second]] = [cast[second] as NodeId, cast[first] as NodeId];
 }

@@ -157,6 +157,9 @@ func isElected(counted map[string]int) bool {
 		all += times
 	}
 	switch {
+	// All nodes but one elect, and two commit.
+	case has("flexible"):
+		return len(counted) >= len(members.Voters)-1
 	case makes("counts-votes-twice"):
 		return 2*all > len(members.Voters)
 	case makes("counts-any-vote"):

@@ -47,7 +47,7 @@ func lead() {
 	}
 	if has("no-op") {
 		propose(command{F: "no-op"})
-	} else {
+	} else if !has("waits-for-tick") {
 		eachPeer(sendEntries)
 	}
 	retryCalls(0)
@@ -186,6 +186,8 @@ func isStored(index int) bool {
 		return isOwn
 	case makes("counts-acknowledgements-twice") && holders > 0:
 		return 2*(1+max(holders, acknowledgements)) > voters
+	case has("flexible"):
+		return isOwn && holders > 0
 	case makes("half-is-enough"):
 		return 2*(1+holders) >= voters
 	case makes("counts-any-acknowledgement"), makes("leaver-counts-itself") && !members.isVoter(self):

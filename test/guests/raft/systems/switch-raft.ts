@@ -45,7 +45,12 @@ export default defineSystem({
     intolerable: ({ design }) => (design.includes('leases') ? ['clock-rate'] : []),
   },
   observation: {
-    peerMessages: { decoder: 'json-lines', groups: [], mapping: { ignore: ['Forward', 'ForwardResult'] } },
+    peerMessages: ({ design }) => ({
+      decoder: 'json-lines',
+      groups: [],
+      mapping: { ignore: ['Forward', 'ForwardResult'] },
+      ...(design.includes('flexible') && { quorums: { election: (voters: number) => voters - 1, commit: 2 } }),
+    }),
   },
   administration: {
     demotes: true,

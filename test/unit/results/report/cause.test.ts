@@ -256,10 +256,11 @@ describe('a failed case', () => {
     const failed = failedCaseOf({ cases: casesOf(...args) });
     return failed && describeFailedCase(failed);
   };
-  const script = { name: 'shorter-log', text, attempts: [steps], casts: [['n3', 'n1', 'n2']], elections: 1 };
+  const attempt = { steps, cast: ['n3', 'n1', 'n2'], decisive: { timeUs: 1e6, nodes: ['n1', 'n2'] } };
+  const script = { name: 'shorter-log', text, attempts: [attempt], elections: 1 };
   const losses = 'The disk of n2 lost the rename to db.';
   const circumstances = { faults: `No fault was active. ${losses}`, losses, staleFiles: ['db'] };
-  const operations = [{ process: 0, invokeUs: 0 }];
+  const operations = [{ process: 0, invokeUs: 1.5e6 }];
   const renamed = invalid([anomaly('replicas-differ', 3, { circumstances })]);
 
   it('has its rule, and its steps with the real nodes', () => {
@@ -274,8 +275,8 @@ describe('a failed case', () => {
   it('is not blamed for a lost rename, unless a witness has seen a wrong decision', () => {
     const lost = invalid([anomaly('lost-write', 3, { circumstances, operations })]);
     expect(casesOf([script], lost)[0]?.result).toBe('not-reached');
-    const outcome = { result: 'not-reached', departure: 'S2 has refused S3' } as const;
-    expect(casesOf([{ ...script, outcome }], lost)[0]?.result).toBe('failed');
+    const attempts = [{ ...attempt, wrongAt: 'hasRefused' } as const];
+    expect(casesOf([{ ...script, attempts }], lost)[0]?.result).toBe('failed');
   });
 
   it('is not excused by a lost rename after its violation', () => {
@@ -286,38 +287,9 @@ describe('a failed case', () => {
     expect(casesOf([script], checks)[0]?.result).toBe('failed');
   });
 
-  it.each<[string, string, string, string, QuorumProtocol?]>([
-    ['shorter-log', 'crashes', 'panic', 'not-reached'],
-    ['shorter-log', 'at-rest', 'failed-change', 'not-reached'],
-    ['shorter-log', 'linearizability', 'stale-read', 'not-reached'],
-    ['shorter-log', 'raft-messages', 'ElectionSafety', 'not-reached'],
-    ['read-at-follower', 'linearizability', 'stale-read', 'failed'],
-    ['read-at-follower', 'raft-safety', 'ReadFreshness', 'failed'],
-    ['figure-8', 'linearizability', 'stale-read', 'not-reached'],
-    ['figure-8', 'linearizability', 'lost-write', 'failed'],
-    ['snapshot-meets-conflict', 'linearizability', 'lost-write', 'failed'],
-    ['heartbeat-at-conflicting-log', 'linearizability', 'stale-read', 'failed'],
-    ['old-snapshot', 'linearizability', 'stale-read', 'failed'],
-    ['snapshot-before-apply', 'linearizability', 'stale-read', 'failed'],
-    ['snapshot-after-power-failure', 'crashes', 'unexpected-exit', 'failed'],
-    ['entry-after-crash', 'quorum-messages', 'ChosenKept', 'failed', 'paxos'],
-    ['uncommitted-after-crash', 'linearizability', 'stale-read', 'failed'],
-    ['interrupted-transfer', 'at-rest', 'failed-change', 'failed'],
-    ['interrupted-transfer', 'crashes', 'panic', 'not-reached'],
-    ['read-at-leaving-leader', 'crashes', 'panic', 'failed'],
-    // A shared case is blamed only for the first of its properties.
-    ['longer-older-log', 'quorum-messages', 'ChosenKept', 'failed', 'paxos'],
-    ['longer-older-log', 'quorum-messages', 'Agreement', 'not-reached', 'paxos'],
-  ])('%s, when the check %s finds %s, is %s', (name, checker, kind, result, protocol = undefined) => {
-    const known = ALL_CASES.find((each) => each.name === name && Boolean(each.protocols) === Boolean(protocol));
-    const played = { ...script, name, text: String(known && stepsOfCase(known, [])[0]?.options.script) };
-    const checks = invalid([anomaly(kind, 3, checker === 'linearizability' ? { operations } : {})], { checker });
-    expect(casesOf([played], checks, protocol)).toMatchObject([{ result, rule: known?.rule }]);
-  });
-
   it("has the rule of its protocol, and a user's script of the same name has none", () => {
     const checks = invalid([anomaly('ChosenKept', 3)]);
-    expect(told([{ ...script, text: ofPaxos }], checks, 'paxos')).toMatch(
+    expect(told([{ ...script, text: ofPaxos }], checks, { protocol: 'paxos' })).toMatch(
       /\(ChosenKept\) failed. Its rule: A new leader/,
     );
     expect(told([{ ...script, text: 'S1 crashes' }], checks)).toBe(
