@@ -49,7 +49,7 @@ export class HealthTracker {
   readonly traitors: ReadonlySet<NodeId> = this.timeline.traitors;
   /** Those of them that have had a twin or amnesia, from the moment that it began. */
   readonly copied: ReadonlySet<NodeId> = this.timeline.copied;
-  /** The nodes that count as faulty since a restart, because the system is not `durable`. */
+  /** The nodes that count as faulty since a restart, because the system is not `durable`, or until they have recovered. */
   readonly forgetful = new Set<NodeId>();
   /** The nodes that have crashed, and that the run has not started again. */
   readonly crashed = new Set<NodeId>();
@@ -75,7 +75,10 @@ export class HealthTracker {
   };
 
   /** @param promise what the system tolerates. Default: only crashes. */
-  constructor(readonly promise?: Required<Tolerance>) {}
+  constructor(
+    readonly promise?: Required<Tolerance>,
+    private readonly recoversFromPeers = false,
+  ) {}
 
   observe(event: RunEvent | MachineLagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
@@ -85,6 +88,7 @@ export class HealthTracker {
     else if (event.kind === 'crash' && !isNonFatalReport(event)) this.crashed.add(event.node);
     else if (event.kind === 'note' && event.excuse === 'stalled-disk' && event.crash && !event.crash.hasSurvived)
       this.crashed.add(event.crash.node);
+    else if (event.kind === 'note' && event.recovered !== undefined) this.forgetful.delete(event.recovered);
     else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcp.observe(event);
     else this.timeline.observe(event);
   }
@@ -168,7 +172,8 @@ export class HealthTracker {
     if (leavesNodesRemoved(event)) this.abandoned.push(event);
     if (isRestartNemesis(event.nemesis) && phase === 'inject')
       for (const node of nodesOf(fault)) this.crashed.delete(node);
-    if ((hasTrait(fault.kind, 'may-crash') || hasTrait(fault.kind, 'restarts')) && this.promise?.durable === false)
+    const forgets = this.promise?.durable === false || this.recoversFromPeers;
+    if ((hasTrait(fault.kind, 'may-crash') || hasTrait(fault.kind, 'restarts')) && forgets)
       for (const node of nodesOf(fault)) this.forgetful.add(node);
     // Nobody expects a traitor to come back.
     if (phase === 'heal' && !probe.confirmed && fault.kind !== 'byzantine' && !affectsOnlyNodes(this.copied, fault)) {

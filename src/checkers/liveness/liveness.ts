@@ -106,7 +106,7 @@ export class LivenessChecks {
   constructor(private readonly options: LivenessOptions) {
     const { system, systemOptions, nodes, virtualTime, recoveryMs, timeLimitMs, operationTimeoutMs } = options;
     this.limits = progressLimitsOf(system, systemOptions, nodes.length);
-    const health = new HealthTracker(this.limits.byzantine);
+    const health = new HealthTracker(this.limits.byzantine, system.recoversFromPeers);
     this.health = health;
     this.leaderships = new LeaderTracker(health);
     const { steadiness, catchUpMs, membershipChangeMs, electionMs = 0 } = this.limits;

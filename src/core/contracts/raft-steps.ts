@@ -93,6 +93,7 @@ export const SENTENCES = {
   crash: 'NODE crashes',
   losePower: 'NODE loses power',
   restart: 'NODE restarts',
+  recoverFrom: 'NODE recovers from OTHERS',
   slowDisk: 'the disk of NODE slows down',
   slowClock: 'the clock of NODE slows down',
   applyLate: 'NODE applies late',

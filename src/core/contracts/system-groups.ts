@@ -128,6 +128,11 @@ export interface Limits<Options> extends Ignores<Options> {
   /** Whether a correct node may stay down after its fault has healed, for example until an operator acts. Default: false. */
   readonly mayStayDown?: boolean;
   /**
+   * Whether a node stores nothing, and gets its state from its peers after a restart. Assay then expects no syncs, and lets
+   * no more nodes lack their state at a time than a quorum can do without. Default: false.
+   */
+  readonly recoversFromPeers?: boolean;
+  /**
    * Operations per second that a healthy cluster with these options can always execute. A hunt then uses no more
    * clients than the cluster can serve before they time out. Absent: no limit.
    */

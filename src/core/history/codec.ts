@@ -126,6 +126,7 @@ const SCHEMAS = {
     excuse: z.enum(EXCUSES).optional(),
     crash: crash.optional(),
     traitors: z.array(z.string()).optional(),
+    recovered: z.string().optional(),
     tcpWaitsUntilUs: timeUs.optional(),
     tcpWaits: z.array(z.object({ from: z.string(), to: z.string(), untilUs: timeUs })).optional(),
   }),

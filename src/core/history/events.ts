@@ -245,6 +245,8 @@ export interface NoteEvent {
    * after its probe. Hosted nodes, whose lies are scripted, get no such note.
    */
   readonly traitors?: readonly NodeId[];
+  /** A node without a disk that takes part again, and so has got its state from its peers. */
+  readonly recovered?: NodeId;
   /** Until then, TCP's backoff keeps a simulated connection silent although its links work. It replaces an earlier such time. */
   readonly tcpWaitsUntilUs?: Micros;
   /** The same for each link that has such a connection. */

@@ -34,7 +34,7 @@ export function createLivenessChecks(
     // Without a promise, a majority may be no quorum: some nodes may have no vote.
     quorum: steadiness || byzantine ? quorum : nodes.length,
     mayHaveNonVoters: system.steadiness === undefined && !byzantine,
-    mayForget: byzantine?.durable === false,
+    mayForget: byzantine?.durable === false || system.recoversFromPeers === true,
     atomicDigests: system.atomicDigests,
     losses: lossesOf(run),
   });

@@ -18,11 +18,20 @@ export function structuredFieldsOf(event: RunEvent): object | undefined {
     case 'crash':
       return fieldsOfCrash(event);
     case 'note': {
-      const { kind, timeUs, excuse, crash, traitors, tcpWaitsUntilUs, tcpWaits } = event;
+      const { kind, timeUs, excuse, crash, traitors, recovered, tcpWaitsUntilUs, tcpWaits } = event;
       // Which lines of a log look like a failure is a matter of their text.
       if (crash && !provenCrashIn(event)) return undefined;
-      if ((excuse ?? crash ?? traitors ?? tcpWaitsUntilUs ?? tcpWaits) === undefined) return undefined;
-      return { kind, timeUs, excuse, crash: crash && fieldsOfCrash(crash), traitors, tcpWaitsUntilUs, tcpWaits };
+      if ((excuse ?? crash ?? traitors ?? recovered ?? tcpWaitsUntilUs ?? tcpWaits) === undefined) return undefined;
+      return {
+        kind,
+        timeUs,
+        excuse,
+        crash: crash && fieldsOfCrash(crash),
+        traitors,
+        recovered,
+        tcpWaitsUntilUs,
+        tcpWaits,
+      };
     }
     case 'invoke':
     case 'ok':

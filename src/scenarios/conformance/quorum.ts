@@ -23,6 +23,16 @@ function row(property: CaseDefinition['properties'][number], mistakes: string, r
 /** S2 is the only node beside S1 that has accepted the update, and does not know that it is chosen. */
 const keptBy = (node: string, crash: string) => ({ script: `${UNANNOUNCED}; ${crash}; ${takesOver('S3', node)}` });
 
+/** The same, and a further way for nodes without a disk. They stall the first, unless they take part before they have recovered. */
+function keptOrRecoveredBy(node: 'S1' | 'S2', crash: string): Partial<Own> {
+  const { script } = keptBy(node, crash);
+  const recovery =
+    node === 'S2'
+      ? `S2 recovers from S1 and S3; ${takesOver('S3', 'S2')}`
+      : `S3 or S1 is elected?; S3 commits 1 with S1?; S2 or S3 is elected; S1 recovers from S2 and S3; ${takesOver('S1', 'S3')}`;
+  return { script: [script, `${UNANNOUNCED}; ${crash}; ${recovery}`] };
+}
+
 /** S3 has promised S2, and accepted nothing from it, when an entry of S1 reaches it. */
 const promisedBefore = (crash: string) => ({
   protocols: NOT_ZAB,
@@ -61,19 +71,19 @@ const CASES: Readonly<Record<string, Own>> = {
     'PromiseComplete',
     'forgets-acceptance',
     'An acceptance survives a crash.',
-    keptBy('S2', 'S2 restarts!'),
+    keptOrRecoveredBy('S2', 'S2 restarts!'),
   ),
   'entry-after-power-failure': row(
     'PromiseComplete',
     'acceptance-unsynced',
     'A value is on disk before it is accepted.',
-    keptBy('S2', 'S2 loses power!; S2 restarts'),
+    keptOrRecoveredBy('S2', 'S2 loses power!; S2 restarts'),
   ),
   'entry-of-leader-after-crash': row(
     'ChosenKept',
     'forgets-acceptance',
     "A leader's own acceptance survives a crash.",
-    keptBy('S1', 'S1 restarts!'),
+    keptOrRecoveredBy('S1', 'S1 restarts!'),
   ),
   'entry-during-sync': row(
     'PromiseComplete',

@@ -125,7 +125,7 @@ function anomalyOf(
   ].sort(([one], [other]) => one - other);
   const conclusion =
     rule === 'PersistentBeforeAnswer'
-      ? 'A power failure could make it forget that promise.'
+      ? 'A power failure could make it forget that promise. If the nodes store nothing by design, declare `recoversFromPeers`.'
       : quoteQuorumRule(rule, protocol);
   return {
     kind: rule,

@@ -108,6 +108,7 @@ export const FIELD_GROUPS = {
       fields: each(FAULT_KINDS, { schema: z.union([z.string(), anyObject]), is: 'a reason' }),
     }),
     mayStayDown: value(FLAG),
+    recoversFromPeers: value(FLAG),
     leastThroughput: called(AMOUNT),
     mostClients: called(AMOUNT),
     mostValueBytes: called({ schema: z.number().min(64), is: 'a number of at least 64' }),

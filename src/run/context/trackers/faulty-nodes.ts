@@ -1,5 +1,6 @@
 import type { NemesisContext } from '../../../core/contracts/nemesis.js';
 import { areGuests } from '../../../core/contracts/node-traits.js';
+import { declaredQuorums } from '../../../core/contracts/quorums.js';
 import { toleranceOf } from '../../../core/contracts/tolerance.js';
 import { count } from '../../../core/kernel/count.js';
 import { majority, type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
@@ -10,7 +11,7 @@ import { quorumForFaults, type RunPlan } from '../../plan/plan-run.js';
 
 /**
  * Knows which nodes have been traitors. With the option `mostFaulty` it also counts crashed nodes, and keeps faults from all
- * further nodes.
+ * further nodes. So it does for nodes without a disk, which count until they have recovered.
  */
 export class FaultyNodes {
   /** How often a node was spared a fault. */
@@ -18,6 +19,7 @@ export class FaultyNodes {
   private readonly faulty: NodeId[] = [];
   private readonly nodes: readonly NodeId[];
   private readonly most: number | undefined;
+  private readonly recoversFromPeers: boolean;
   private readonly promised: ReturnType<typeof toleranceOf>;
   private readonly quorum: number;
   private readonly onlyCopies: boolean;
@@ -29,7 +31,10 @@ export class FaultyNodes {
     // A cluster that needs all its nodes still gets faults.
     this.quorum = Math.min(quorumForFaults(plan), options.nodes - 1);
     this.nodes = nodeIdsOfRun(options);
-    this.most = options.mostFaulty;
+    const { serving, commit } = declaredQuorums(system, systemOptions, options.nodes);
+    this.recoversFromPeers = system.recoversFromPeers === true && options.mostFaulty === undefined;
+    // The others must be a quorum, and some copy of each commit must remain.
+    this.most = this.recoversFromPeers ? Math.min(options.nodes - serving, commit - 1) : options.mostFaulty;
     this.promised = toleranceOf(system, systemOptions, options.nodes);
     this.onlyCopies = areGuests(system, traits);
     this.isReserved = nemeses.some(
@@ -40,7 +45,7 @@ export class FaultyNodes {
   /** What a nemesis is told. */
   get known(): Pick<NemesisContext<unknown>, 'tolerated' | 'quorum' | 'faulty' | 'onlyCopies'> {
     const { faulty, quorum, onlyCopies } = this;
-    const tolerated = this.most ?? this.promised?.traitors;
+    const tolerated = (this.recoversFromPeers ? undefined : this.most) ?? this.promised?.traitors;
     return {
       ...(tolerated !== undefined && { tolerated }),
       ...(quorum > majority(this.nodes.length) && { quorum }),
@@ -84,10 +89,20 @@ export class FaultyNodes {
     return { ...fault, nodes } as Fault;
   }
 
+  /** Call when a node without a disk has its state again. Returns whether it had counted as faulty. */
+  release(node: NodeId): boolean {
+    const at = this.recoversFromPeers ? this.faulty.indexOf(node) : -1;
+    if (at >= 0) this.faulty.splice(at, 1);
+    return at >= 0;
+  }
+
   /** What the run has left out. Undefined if nothing. */
   get untested(): string | undefined {
     const { most, spared, promised } = this;
     if (most === undefined || spared === 0) return undefined;
-    return `${describeFaultyLimit(most, promised?.durable)} (a fault skipped another node ${count(spared, 'time')})`;
+    const limit = this.recoversFromPeers
+      ? `more than ${count(most, 'node')} without ${most === 1 ? 'its' : 'their'} state at a time`
+      : describeFaultyLimit(most, promised?.durable);
+    return `${limit} (a fault skipped another node ${count(spared, 'time')})`;
   }
 }

@@ -62,8 +62,8 @@ export async function tryRestart(patient: ExaminedCluster): Promise<StepResult> 
   const roles = await Promise.all(cluster.nodes.map(async (node) => (await cluster.status(node)).role));
   const node = cluster.nodes[Math.max(0, roles.indexOf('leader'))] as NodeId;
   const kill = await cluster.faults.inject({ kind: 'kill', nodes: [node] });
-  if (byzantinePromiseOf(plan.system, plan.systemOptions, cluster.nodes.length)?.durable === false)
-    patient.faulty = node;
+  const promised = byzantinePromiseOf(plan.system, plan.systemOptions, cluster.nodes.length);
+  if (promised?.durable === false || plan.system.recoversFromPeers) patient.faulty = node;
   const meanwhile = await patient.call(patient.client(node), patient.update(), `while ${node} was down`);
   const { up } = await cluster.status(node);
   const restart = await kill.undo();
@@ -109,7 +109,8 @@ async function restartAll(patient: ExaminedCluster, before: OperationAttempt, wa
 function lost(read: OperationAttempt): StepResult {
   if (read.answer.type !== 'ok')
     return wrongOutcomeFinding(read, `No read succeeded after the restart. ${NOT_SERVING}`);
-  const wayOut = "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`.";
+  const wayOut =
+    "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`, or `recoversFromPeers: true` if it does that.";
   return warning(`${describeAttempt(read)} after the restart, although a write had been acknowledged`, wayOut);
 }
 

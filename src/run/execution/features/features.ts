@@ -20,6 +20,7 @@ import { addFileOperations } from './file-operations.js';
 import { addGivingUp } from './giving-up.js';
 import { addPeerMessages } from './peer-messages.js';
 import { addRaftSteps } from './raft-steps.js';
+import { addRecoveryFromPeers } from './recovery-from-peers.js';
 import { addElectionWatch, addRecoveryPolls, addStatusProbes } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
 import { addThreadPauses } from './thread-pauses.js';
@@ -43,6 +44,7 @@ export function addEarlyFeatures(run: RunContext): EarlyFeatures {
   addExplanations(run);
   addNodeCues(run);
   addPeerMessages(run);
+  addRecoveryFromPeers(run);
   addFileOperations(run);
   const contacts = addTraitors(run);
   addClientProgram(run);

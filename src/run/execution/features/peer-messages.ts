@@ -32,7 +32,8 @@ export function addPeerMessages(run: RunContext): void {
   const nodes = nodeIdsOfRun(options);
   const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};
   const saved = new RunFileWriter({ folder: folder?.path, onWriteError: run.keepWriteError }, MOST_SAVED_BYTES);
-  const syncs = hasGuests && !weaknesses.kill && !weaknesses.power ? new Map<NodeId, number>() : undefined;
+  const durable = !weaknesses.kill && !system.recoversFromPeers;
+  const syncs = hasGuests && durable && !weaknesses.power ? new Map<NodeId, number>() : undefined;
   const forgetting = new Map<number, Forgetting>();
   const badDisks = new Set<NodeId>();
   const ports = given.ports ?? peerPortsOfSystem(system);
@@ -48,7 +49,7 @@ export function addPeerMessages(run: RunContext): void {
     votersAt: run.voters.at,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
     syncsOf: syncs && ((node: NodeId) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
-    durable: !weaknesses.kill,
+    durable,
     loadUs: () => loadUs,
     mayHaveSpoiltBytes: () => hasSpoiltBytes,
     mayHaveForgotten: (node: NodeId, timeUs: Micros) =>

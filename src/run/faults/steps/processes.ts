@@ -32,7 +32,10 @@ export class Processes {
   constructor(
     private readonly stage: Stage,
     readonly faults: ScriptFaults,
-    private readonly system: Pick<System, 'changeStages' | 'leastMembers' | 'maintenanceActions' | 'backupActions'>,
+    private readonly system: Pick<
+      System,
+      'changeStages' | 'leastMembers' | 'maintenanceActions' | 'backupActions' | 'recoversFromPeers'
+    >,
   ) {}
 
   /** The fault that has stopped the node. */
@@ -42,6 +45,10 @@ export class Processes {
 
   get hasChangedMembers(): boolean {
     return this.changes.length > 0;
+  }
+
+  get hasDisks(): boolean {
+    return !this.system.recoversFromPeers;
   }
 
   isFree(node: NodeId): boolean {
@@ -76,6 +83,7 @@ export class Processes {
 
   /** No sync of the node ends before its crash, or before a few elections have passed. */
   async holdSyncs(node: NodeId): Promise<void> {
+    if (!this.hasDisks) throw new MissingFeature('the nodes store nothing');
     if (this.heldSyncs.has(node)) return;
     const byMs = msFromUs(this.stage.context.patienceUs / 2);
     const injected = this.begin({ kind: 'disk-slow', nodes: [node], byMs, isHeld: true });

@@ -1,14 +1,16 @@
 import type { RaftStep } from '../../../core/contracts/raft-steps.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { msFromUs } from '../../../core/kernel/units.js';
+import { allLinks } from '../../../core/ports/faults.js';
 import { fits } from '../../../core/ports/message-patterns.js';
 import type { WireEvent } from '../../context/trackers/cluster-view.js';
 import { type Actor, type Cast, linger, REACTION_US, type StepTable } from './actor.js';
 import { ELECTION_STEPS } from './election-steps.js';
 import { LOG_STEPS } from './log-steps.js';
 import { MEMBER_STEPS } from './member-steps.js';
+import { ANSWER } from './replication.js';
 import { SNAPSHOT_STEPS } from './snapshot-steps.js';
-import { Stall } from './stage.js';
+import { between, MissingFeature, Stall } from './stage.js';
 import { TRANSFER_STEPS } from './transfer-steps.js';
 import { WITNESS_STEPS } from './witnesses.js';
 
@@ -79,6 +81,20 @@ const STEPS: StepTable = {
     if (processes.faultOf(node) === 'pause') throw new Stall(`${node} is paused`);
     if (!processes.faultOf(node)) await processes.stop(node, 'kill');
     await processes.bringBack(node);
+  },
+
+  async recoverFrom({ stage, processes }, [node, ...others]) {
+    if (processes.hasDisks) throw new MissingFeature('the nodes do not recover from their peers');
+    // Heartbeats keep the others in their epoch, and leave their logs as they are.
+    const heartbeats = allLinks(others).map((link) => ({
+      ...link,
+      passes: [{ kind: 'AppendEntries', maxIndex: stage.view.of(link.to).lastIndex } as const, ANSWER],
+    }));
+    await stage.until({
+      openings: () => [...between(node, others, [{}], [{}]), ...heartbeats],
+      goal: (event) => event?.phase === 'sent' && event.from === node && event.kind !== 'Other',
+      missed: `${node} has not recovered`,
+    });
   },
 
   async slowDisk({ stage, processes }, [node]) {
