@@ -4,6 +4,7 @@ import {
   accept,
   commitsOf,
   IN_MEMORY,
+  isElected,
   latestOf,
   type Node,
   promise,
@@ -63,14 +64,8 @@ function reconfigure(variant: Variant): QuorumAction<object> {
 }
 
 function propose(variant: Variant): QuorumAction<Entry> {
-  const mayPropose = ({ own, promised, backers, proposals }: QuorumNode, slot: number): boolean =>
-    own === promised &&
-    !proposals.some((each) => each.slot === slot) &&
-    variant.suffice(
-      'election',
-      own,
-      backers.flatMap((each) => (each.slot === slot ? [each.by] : [])),
-    );
+  const mayPropose = (node: QuorumNode, slot: number): boolean =>
+    isElected(node, slot, variant) && !node.proposals.some((each) => each.slot === slot);
   const knownTo = (node: QuorumNode) =>
     variant.defect === 'proposes-own-value'
       ? []

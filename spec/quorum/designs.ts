@@ -13,6 +13,7 @@ export const DESIGNS = {
   'commits-in-promises': {
     statement: 'A promise tells of the commits that its sender knows, in place of acceptances.',
   },
+  'hand-over': { statement: 'A node that has collected the promises may let another lead the epoch.' },
   recovery: {
     statement:
       'A node has no disk. After a restart it takes no part until all others have sent their state. One node recovers at a time.',

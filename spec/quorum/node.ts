@@ -38,6 +38,7 @@ type Content =
   | ({ readonly type: 'Propose' } & Entry)
   | ({ readonly type: 'Accept' } & Entry)
   | ({ readonly type: 'Commit' } & Entry)
+  | ({ readonly type: 'HandOver'; readonly epoch: number } & Pick<QuorumNode, 'backers' | 'reports'>)
   | { readonly type: 'Recovery' }
   | ({ readonly type: 'RecoveryResponse' } & Pick<QuorumNode, 'promised' | 'log' | 'lives'>);
 
@@ -70,6 +71,12 @@ export function record(node: Node, fact: Fact): void {
 export function union<Item>(some: readonly Item[], others: readonly Item[]): Item[] {
   const byText = new Map([...some, ...others].map((item) => [JSON.stringify(item), item]));
   return [...byText.keys()].sort().map((text) => byText.get(text) as Item);
+}
+
+/** Whether it has the promises of a quorum for a slot. */
+export function isElected({ own, promised, backers }: QuorumNode, slot: number, variant: Variant): boolean {
+  const nodes = backers.flatMap((each) => (each.slot === slot ? [each.by] : []));
+  return own === promised && variant.suffice('election', own, nodes);
 }
 
 export function commitsOf({ facts }: QuorumNode): Commit[] {

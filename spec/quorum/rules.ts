@@ -13,6 +13,8 @@ export type Fact =
   | { readonly is: 'forgot' }
   /** `reports`: what it has told `leader` of its acceptances. Absent if the voter compares the logs instead, as in Raft. */
   | { readonly is: 'promised'; readonly epoch: number; readonly leader: number; readonly reports?: readonly Entry[] }
+  /** Another node has handed it the promises that it had collected. */
+  | { readonly is: 'appointed'; readonly epoch: number; readonly by: number }
   | { readonly is: 'led'; readonly epoch: number }
   | ({ readonly is: 'proposed' } & Entry)
   | ({ readonly is: 'accepted' } & Entry)
@@ -114,8 +116,11 @@ const RULES: readonly SharedRule[] = [
     ),
   ),
   rule('ElectionQuorum', 'A node leads only with the promises of a quorum.', (nodes, quorums) => {
-    const backers = (led: Placed<'led'>) =>
-      nodesOf(all(nodes, 'promised').filter(({ epoch, leader }) => epoch === led.epoch && leader === led.node));
+    const backers = (led: Placed<'led'>) => {
+      const { by = led.node } =
+        all(nodes, 'appointed').find(({ epoch, node }) => epoch === led.epoch && node === led.node) ?? {};
+      return nodesOf(all(nodes, 'promised').filter(({ epoch, leader }) => epoch === led.epoch && leader === by));
+    };
     const led = all(nodes, 'led').find(
       (each) =>
         quorums.appointed?.(each.epoch) !== each.node && !quorums.suffice('election', each.epoch, backers(each)),

@@ -1,14 +1,24 @@
 // Who may have voted. These counts err on the high side, so a quorum that they miss is surely missing.
 import { compareEpochs, type FactMessage } from '../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { EpochRecord, Instance } from './instance.js';
 
-/** The nodes whose promises for an epoch a leader may have. */
+/** The nodes whose promises for an epoch a leader may know of. Another node may have collected them, and have told it. */
 export function electorsOf({ context }: Instance, epoch: EpochRecord, leader: NodeId): NodeId[] {
-  const promises = epoch.promises.get(leader);
+  const { nodes } = context.settings;
+  const hasCollected = (node: NodeId, byUs: Micros): boolean =>
+    [...(epoch.promises.get(node)?.values() ?? [])].some(({ deliveredUs = 0 }) => deliveredUs <= byUs);
+  const collectors = new Set([leader]);
+  for (const listener of collectors)
+    for (const [node, heardUs] of context.heardUs.get(listener) ?? [])
+      if (hasCollected(node, heardUs)) collectors.add(node);
   const sinceUs = epoch.request ? epoch.beganUs : 0;
-  return context.settings.nodes.filter(
-    (node) => node === leader || promises?.has(node) || context.hadUnknown('from', node, sinceUs),
+  return nodes.filter(
+    (node) =>
+      collectors.has(node) ||
+      [...collectors].some((collector) => epoch.promises.get(collector)?.has(node)) ||
+      context.hadUnknown('from', node, sinceUs),
   );
 }
 

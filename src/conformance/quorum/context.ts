@@ -48,6 +48,8 @@ export class JudgeContext {
   readonly forgotUs = new Map<NodeId, Micros>();
   /** When an unknown message last came from each node, or to it. A proposal without a slot counts for its receiver. */
   readonly unknownUs = { from: new Map<NodeId, Micros>(), to: new Map<NodeId, Micros>() };
+  /** By receiver and sender: when the latest of the messages that have arrived was sent. Raft passes no votes on, so it has none. */
+  readonly heardUs = new Map<NodeId, Map<NodeId, Micros>>();
   /** When the last reported answer of each kind without a sync was sent. */
   readonly unsyncedUs = new Map<string, Micros>();
 

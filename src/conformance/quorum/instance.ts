@@ -77,7 +77,7 @@ export class EpochRecord {
   readonly relays = new Set<NodeId>();
   /** The highest slot that it has proposed. */
   lastSlot: number | undefined;
-  /** The promises that have arrived, by receiver and sender. */
+  /** The first promise that has arrived, by receiver and sender. */
   readonly promises = new Map<NodeId, Map<NodeId, FactMessage>>();
   /** The slots that it has proposed, until its leader commits them as a whole log. */
   readonly uncommitted = new SortedSlots();

@@ -9,7 +9,7 @@ import { type EpochRecord, Instance, keyOf } from './instance.js';
 import { onLed, onProposed, showsLeader } from './leaders.js';
 import { checkLastPromise, noteAcceptance, onAcceptanceSent, onPromiseSent, onProposalDelivered } from './promises.js';
 import { checkLog, noteReport } from './reports.js';
-import { noteHeard } from './syncs.js';
+import { noteHeard, noteSaid } from './syncs.js';
 
 /** So many instances are judged at a time. The oldest then give way. */
 const KEPT_INSTANCES = 10_000;
@@ -26,6 +26,7 @@ interface Said {
 const PHASES: readonly ((said: Said, all: readonly Said[]) => void)[] = [
   ({ instance, epoch, message, facts }) => {
     if (!epoch) return;
+    noteSaid(instance, epoch, message);
     if (facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
     if (facts.proposed?.values.length && (facts.proposed.slot === undefined || message.isCounted))
       instance.context.slotless ??= message;
@@ -116,10 +117,12 @@ export class QuorumJudge {
 
   /** @param parts the facts of one message */
   delivered(timeUs: Micros, parts: readonly FactMessage[]): void {
-    const { unknownUs } = this.context;
+    const { unknownUs, heardUs, settings } = this.context;
     for (const message of inOrder(parts)) {
       const { facts, from, to } = message;
       message.deliveredUs ??= timeUs;
+      const heard = settings.traits.hasRaftLog ? undefined : getOrAdd(heardUs, to, () => new Map());
+      heard?.set(from, Math.max(message.sentUs, heard.get(from) ?? 0));
       if (!facts || facts.isGuess) {
         unknownUs.from.set(from, timeUs);
         unknownUs.to.set(to, timeUs);
@@ -127,7 +130,12 @@ export class QuorumJudge {
         const instance = this.instanceOf(facts);
         const epoch = instance.epochOf(facts.epoch, timeUs);
         noteHeard(instance, epoch, message);
-        if (facts.promised) getOrAdd(epoch.promises, to, () => new Map()).set(from, message);
+        if (facts.promised)
+          getOrAdd(
+            getOrAdd(epoch.promises, to, () => new Map()),
+            from,
+            () => message,
+          );
         const { report } = facts.promised || facts.entries ? epoch.of(from) : {};
         if (report) report.hasArrived = true;
         if (facts.proposed) onProposalDelivered(instance, epoch, message, facts.proposed);

@@ -67,7 +67,7 @@ export function noteReport(
 
 function noteOwed(instance: Instance, epoch: EpochRecord, { message, owed }: Report): void {
   const { context } = instance;
-  const { fromSlot } = epoch.request?.facts ?? {};
+  const fromSlot = message.facts?.fromSlot ?? epoch.request?.facts?.fromSlot;
   instance.open.slots = instance.open.slots.filter(
     (slot) => instance.slots.has(slot) && !instance.slots.get(slot)?.chosen,
   );

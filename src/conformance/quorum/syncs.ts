@@ -18,6 +18,11 @@ export function noteHeard({ context: { settings } }: Instance, epoch: EpochRecor
     acceptor.syncsWhenAsked.set(asker, acceptor.syncsWhenTold ?? settings.syncsOf?.(message.to));
 }
 
+/** A node that has begun an epoch by itself has stored it then, and needs no sync when another asks for it. */
+export function noteSaid({ context }: Instance, epoch: EpochRecord, { from }: FactMessage): void {
+  if (!context.settings.traits.hasRaftLog) epoch.of(from).syncsWhenTold ??= Number.NaN;
+}
+
 export function checkPromiseSynced(instance: Instance, epoch: EpochRecord, message: FactMessage): void {
   const { syncsWhenAsked } = epoch.of(message.from);
   const asker = instance.context.settings.traits.hasRaftLog ? message.to : undefined;

@@ -25,7 +25,7 @@ export interface QuorumFacts<Value = unknown> {
   readonly instance?: number | string | undefined;
   /** It asks for promises. */
   readonly asked?: boolean | undefined;
-  /** With `asked`: the first slot of which it wants to hear. */
+  /** With `asked`: the first slot of which it wants to hear. With `entries`: the first of which it tells. */
   readonly fromSlot?: number | undefined;
   /** It will accept nothing of an earlier epoch. */
   readonly promised?: boolean | undefined;

@@ -32,6 +32,7 @@ function linesOf(variant: Variant, random: Random): FactLines {
     Propose: ({ epoch, slot, value }) => ({ epoch, proposed: { slot, values: [value] }, ...voters(epoch) }),
     Accept: ({ epoch, slot }) => ({ epoch, accepted: { slot }, ...voters(epoch) }),
     Commit: ({ slot, value }) => ({ committed: { slot, value } }),
+    HandOver: () => ({}),
     Recovery: () => ({}),
     RecoveryResponse: () => ({}),
   };

@@ -157,6 +157,15 @@ describe('the rules of a leader', () => {
       expect(lacksOf(cluster, 'ElectionQuorum')).toContain('n2 led ballot 2.0 without an election');
   });
 
+  it.each([
+    [true, []],
+    [false, ['ElectionQuorum']],
+  ])('count the promises that another node has collected only if that has spoken since: %s', (hasSpoken, broken) => {
+    const cluster = elect(new Transcript(5).send('n1', 'n5', {}), 2, 'n1', 'n2');
+    if (hasSpoken) cluster.send('n1', 'n5', {});
+    expect(cluster.send('n5', 'n1', { epoch: 2, led: true }).broken).toEqual(broken);
+  });
+
   it('do not take a node that passes a proposal on for a leader', () => {
     const cluster = committed()
       .send('n1', 'n2', propose(1, 2, 'b'))
@@ -326,6 +335,11 @@ describe('an answer without a sync since its request', () => {
     const cluster = new Transcript(3, {}, { syncsOf: () => 0, loadUs: () => loadUs });
     for (const each of [1, 2, 3]) elect(cluster, each, 'n1', 'n2');
     expect(cluster.result.marked).toMatchObject([{ title: expect.stringContaining(`n2 promised ${epoch}`) }]);
+  });
+
+  it('is none from a node that has begun the epoch itself', () => {
+    const cluster = new Transcript(3, {}, { syncsOf: () => 0 }).send('n2', 'n1', { epoch: 1, asked: true });
+    expect(elect(cluster, 1, 'n1', 'n2').result.marked).toBeUndefined();
   });
 
   it('is found although a later proposal has arrived meanwhile', () => {
