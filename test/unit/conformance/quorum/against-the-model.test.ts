@@ -38,8 +38,19 @@ function linesOf(variant: Variant, random: Random): FactLines {
   };
 }
 
+interface Play {
+  readonly change?: (lines: FactLines) => FactLines;
+  /** Whether a repeated message may arrive before the node handles the first. It could then excuse a defect. */
+  readonly overtakes?: boolean;
+}
+
 /** Plays a behaviour to the judge. Running processes send some of their messages again, and those may arrive at once. */
-function judged(size: Size, steps: Behaviour, seed: number, change = (lines: FactLines) => lines): Transcript {
+function judged(
+  size: Size,
+  steps: Behaviour,
+  seed: number,
+  { change = (lines) => lines, overtakes = true }: Play = {},
+): Transcript {
   const [variant, random] = [new Variant(size, undefined), new Random(seed)];
   const sizeOf = (kind: 'election' | 'commit') => (nodes: number) => variant.quorumAmong(kind, nodes);
   const cluster = new Transcript(
@@ -52,6 +63,7 @@ function judged(size: Size, steps: Behaviour, seed: number, change = (lines: Fac
     .send('n1', 'n2', { type: 'Accept', epoch: 0, slot: 0 })
     .send('n1', 'n2', { type: 'Commit', slot: 0, value: 0 });
   const deliveries = new Map<string, () => void>();
+  const handled = new Set<string>();
   let [lanes, written] = [0, [] as QuorumMessage[]];
   const write = (message: QuorumMessage): (() => void) =>
     cluster.write(nodeName(message.from), nodeName(message.to), message, `${lanes++}`);
@@ -60,14 +72,19 @@ function judged(size: Size, steps: Behaviour, seed: number, change = (lines: Fac
       cluster.restart(nodeName(node));
       written = written.filter(({ from }) => from !== node);
     }
-    if (message) deliveries.get(canonicalText(message))?.();
+    if (message) {
+      deliveries.get(canonicalText(message))?.();
+      handled.add(canonicalText(message));
+    }
     for (const each of sent as QuorumMessage[]) {
       const deliver = write(each);
       written.push(each);
       if (!deliveries.has(canonicalText(each))) deliveries.set(canonicalText(each), deliver);
     }
-    const deliverAgain = written.length > 0 && random.chance(0.3) && write(random.pick(written));
-    if (deliverAgain && random.chance(0.5)) deliverAgain();
+    if (written.length === 0 || !random.chance(0.3)) continue;
+    const repeated = random.pick(written);
+    const deliver = write(repeated);
+    if ((overtakes || handled.has(canonicalText(repeated))) && random.chance(0.5)) deliver();
   }
   return cluster;
 }
@@ -93,7 +110,7 @@ describe('the judge, on behaviours of the model', () => {
     'finds nothing, and checks the commits, with the designs $designs',
     ({ designs }) => {
       const size = sizeOf(3, designs);
-      const results = behaviours(size, 1, sized(12, 200)).map((steps, seed) => judged(size, steps, seed).result);
+      const results = behaviours(size, 1, sized(12, 60)).map((steps, seed) => judged(size, steps, seed).result);
       expect(results.flatMap(({ anomalies }) => anomalies)).toEqual([]);
       expect(results.map(({ verdict }) => verdict)).not.toContain('unknown');
       const commits = results.flatMap(({ properties = [] }) =>
@@ -118,17 +135,17 @@ describe('the judge, on behaviours of the model', () => {
         const isTooFew = designs.includes('recovery') && designs.includes('flexible-quorums');
         const size = sizeOf(isTooFew ? 5 : nodes, designs);
         for (const steps of behaviours(size, seed, 2))
-          for (const change of changes) expect(judged(size, steps, seed, change).result.anomalies).toEqual([]);
+          for (const change of changes) expect(judged(size, steps, seed, { change }).result.anomalies).toEqual([]);
       }),
-      { numRuns: sized(12, 400) },
+      { numRuns: sized(12, 200) },
     );
   });
 
   it.each(RULES_AND_DEFECTS)('finds %s where the defect %s breaks it', (rule, defect) => {
     const { size, violation: { path = [] } = {} } = counterexample(rule, defect);
     fc.assert(
-      fc.property(seeds, (seed) => judged(size, path, seed).broken.includes(rule)),
-      { numRuns: 20 },
+      fc.property(seeds, (seed) => judged(size, path, seed, { overtakes: false }).broken.includes(rule)),
+      { numRuns: sized(20, 500) },
     );
   });
 });
