@@ -10,7 +10,7 @@ import { compile } from './compile.js';
 /** Has the system `switch-raft`. */
 export const caseCatalogue = await loadCatalogue(fileURLToPath(new URL('../guests/raft', import.meta.url)));
 
-/** Has the system `switch-paxos`. */
+/** Has the systems `switch-paxos` and `switch-vsr`. */
 export const paxosCatalogue = () => loadCatalogue(fileURLToPath(new URL('../guests/paxos', import.meta.url)));
 
 let build: Promise<string> | undefined;

@@ -29,6 +29,9 @@ export const DESIGNS: readonly Design[] = [
 /** The server in `test/guests/paxos`, which has one design. */
 export const PAXOS: Design = { name: 'paxos', design: 'plain', batch: 0 };
 
+/** Viewstamped Replication without a disk, in the same folder. */
+export const VSR: Design = { name: 'vsr', design: 'plain', batch: 0 };
+
 /** The features without which a mistake cannot be made, or can do no harm. "-" marks one that prevents it, and "|" a choice. */
 const NEEDS: Readonly<Record<string, string>> = {
   'trusts-pre-vote': 'pre-vote',

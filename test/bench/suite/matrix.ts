@@ -6,7 +6,7 @@ import { run } from '../../../src/library.js';
 import type { CaseRow } from '../../../src/results/store/suite.js';
 import type { ConformanceCase } from '../../../src/scenarios/conformance/index.js';
 import { caseCatalogue, paxosCatalogue, switchRaft } from '../../support/cases.js';
-import { type Design, PAXOS } from './designs.js';
+import { type Design, PAXOS, VSR } from './designs.js';
 
 export interface Played {
   readonly rows: readonly CaseRow[];
@@ -41,10 +41,9 @@ export async function playCases(
   seed: number,
   cluster: 'fresh' | 'used' = 'fresh',
 ): Promise<Played> {
-  const [server, catalogue] =
-    name === PAXOS.name
-      ? [{ system: 'switch-paxos', systemOptions: { mistake } }, await paxosCatalogue()]
-      : [await switchRaft({ design, batch, mistake }), caseCatalogue];
+  const [server, catalogue] = [PAXOS.name, VSR.name].includes(name)
+    ? [{ system: `switch-${name}`, systemOptions: { mistake } }, await paxosCatalogue()]
+    : [await switchRaft({ design, batch, mistake }), caseCatalogue];
   const drawer = new RunDrawer({ ...server, backend: 'sim' }, catalogue, []);
   const suite = (await Suite.of(drawer, undefined, cases)) as Suite;
   const violations: string[] = [];

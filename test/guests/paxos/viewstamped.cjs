@@ -65,7 +65,7 @@ function follows({ from, view: theirs }, needed) {
 const HANDLERS = {
   Prepare(message) {
     if (!follows(message, message.op - 1)) return;
-    if (message.op > log.length) log.push(message.request);
+    if (message.op > log.length) log.push(message.operation);
     acknowledge();
     commit(message.committed);
   },
@@ -160,9 +160,9 @@ function onClient(incoming, response) {
   if (pathname === '/status') return answer(200, { role: leads() ? 'leader' : 'follower', commitIndex: committed });
   if (!leads()) return answer(421);
   const value = pathname === '/write' ? Number(searchParams.get('value')) : undefined;
-  const request = { id, key: searchParams.get('key'), value };
+  const operation = { id, key: searchParams.get('key'), value };
   waiting.set(id, answer);
-  broadcast({ type: 'Prepare', view, op: log.push(request), request, committed });
+  broadcast({ type: 'Prepare', view, op: log.push(operation), operation, committed });
 }
 
 setInterval(tick, TICK_MS);

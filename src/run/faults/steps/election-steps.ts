@@ -64,7 +64,12 @@ async function canvass(
     // A voter that leads may refuse every candidate until it is turned away itself.
     const stale = voters.some((voter) => stage.view.of(voter).role === 'leader') ? [{ belowTerm: own.term }] : [];
     const out = isPreVote && own.term > highest() ? [] : [REQUEST, REJECTION, ...refusals, ...deposed];
-    const ofVoters = between(candidate, voters, out, [...back, ...stale]);
+    // Where nobody campaigns alone, a voter promises only once a quorum has asked for the epoch.
+    const seconding = stage.view.traits.campaignsAlone || stage.view.traits.electsBestLog ? [] : allLinks(voters);
+    const ofVoters = [
+      ...between(candidate, voters, out, [...back, ...stale]),
+      ...seconding.map((link) => ({ ...link, passes: [REQUEST] })),
+    ];
     const areEnough = voters.length + 1 >= stage.context.quorums.election;
     return areEnough || isPreVote ? ofVoters : [...ofVoters, ...preVoting(actor, candidate)()];
   };

@@ -9,9 +9,9 @@ export default adapterOf({
     protocol: 'vsr',
     quorums: 'majority',
     facts: {
-      Prepare: ({ view, op, request, committed }) => ({
+      Prepare: ({ view, op, operation, committed }) => ({
         epoch: view,
-        proposed: { slot: op, values: [request] },
+        proposed: { slot: op, values: [operation] },
         committed: { upTo: committed },
       }),
       PrepareOk: ({ view, op }) => ({ epoch: view, accepted: { upTo: op } }),
