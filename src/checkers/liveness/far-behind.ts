@@ -138,7 +138,7 @@ export class FarBehindChecker {
     if (other && !(NOT_TESTED in other.facts)) return other;
     const why = whyNotAwaited ?? this.whyNotJudged();
     if (why !== undefined) return notJudged(CATCH_UP_CHECK, why);
-    const honest = this.health.traitors.size + this.health.forgetful.size > 0 ? 'honest ' : '';
+    const honest = this.options.nodes.some((node) => !this.isCorrect(node)) ? 'honest ' : '';
     const spared = this.options.nodes.filter((node) => this.isCorrect(node) && !this.isCompared(node));
     const but = spared.length > 0 ? `, except ${enumerated(spared)}, which reported no replica` : '';
     const summary = `In the end, every ${honest}node reached ${this.indexName} ${goal}${but}.`;
@@ -172,8 +172,10 @@ export class FarBehindChecker {
     return options.nodes.filter((node) => !this.isCorrect(node)).length <= health.toleratedAmong(options.nodes.length);
   }
 
+  /** A node without a disk must recover in a healthy cluster. Only a Byzantine system may give it up. */
   private isCorrect(node: NodeId): boolean {
-    return !this.health.traitors.has(node) && !this.health.forgetful.has(node);
+    const { traitors, forgetful, promise } = this.health;
+    return !traitors.has(node) && !(promise && forgetful.has(node));
   }
 
   /** A node that applies nothing at all may be a witness, unless the system is Byzantine. */

@@ -37,7 +37,7 @@ export function backersOf(instance: Instance, epoch: EpochRecord, slot: number, 
     (node) =>
       node === leader ||
       epoch.rivals.has(node) ||
-      epoch.relays.has(node) ||
+      (epoch.relayed.get(node) ?? Number.NEGATIVE_INFINITY) >= slot ||
       instance.acceptance('arrived', node, epoch, slot) ||
       epoch.of(node).unplaced.has(slot) ||
       ((isReported || node === commit?.from) &&

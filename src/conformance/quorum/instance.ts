@@ -73,8 +73,8 @@ export class EpochRecord {
   request: FactMessage | undefined;
   /** The nodes that have led it beside its first leader. */
   readonly rivals = new Set<NodeId>();
-  /** The nodes that have sent its proposals again. They may have passed them on, or may think that they lead. */
-  readonly relays = new Set<NodeId>();
+  /** The last slot that each node beside its leader has sent. It may have accepted those, or may think that it leads. */
+  readonly relayed = new Map<NodeId, number>();
   /** The highest slot that it has proposed. */
   lastSlot: number | undefined;
   /** The first promise that has arrived, by receiver and sender. */

@@ -31,7 +31,8 @@ export function showsLeader(instance: Instance, epoch: EpochRecord, message: Fac
     slot !== undefined && instance.slotOf(slot + position)?.offers.every((offer) => offer.value !== value) === true;
   const isSure = !isCounted && !context.slotless && !context.hadUnknown('to', node, epoch.beganUs);
   if (isSure && values.some(isNew)) return true;
-  epoch.relays.add(node);
+  const last = slot === undefined || isCounted ? Number.POSITIVE_INFINITY : slot + values.length - 1;
+  epoch.relayed.set(node, Math.max(last, epoch.relayed.get(node) ?? last));
   return false;
 }
 

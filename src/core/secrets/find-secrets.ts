@@ -50,7 +50,7 @@ const FORMS: readonly RegExp[] = [
   /;\s?PWD=(?!\/)([^\s;"']{1,200})/dg,
   /\b(?:identified (?:with \w+ )?by|(?:user|role) \S{1,80} (?:[a-z]{1,20} ){0,5}password) \\?'([^'\\\n]{1,200})/dgi,
   // Clients that take a password after a letter, and commands of Redis.
-  /\b(?:(?:redis|valkey)-cli (?:\S{1,200} ){0,20}?-a |sshpass -p ?|(?:mysql|mariadb)[a-z-]{0,10} (?:-\S{1,200} (?:[\w.-]{1,80} )?){0,20}?-p(?![a-z-]+=))["']?([^\s"']{1,200})/dg,
+  /\b(?:(?:redis|valkey)-cli (?:\S{1,200} ){0,20}?-a |sshpass -p ?|(?:mysql|mariadb)[a-z-]{0,10} (?:-\S{1,200} (?:\w[\w.-]{0,79} )?){0,20}?-p(?![a-z-]+=))["']?([^\s"']{1,200})/dg,
   /\b(?:set (?:requirepass|masterauth|primaryauth)|sentinel auth-pass \S{1,80}) ["']?([^\s"']{1,200})/dgi,
   // A hash of a password, as in /etc/shadow.
   /:(\$(?:[156y]|2[aby]|apr1)\$[\w./$=]{20,})/dg,

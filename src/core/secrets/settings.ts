@@ -43,9 +43,11 @@ const OF_STORE = /^(range|start|end|first|last|next|min|max|num|primary|partitio
 /** Such as `86400`, `1h30m` and `64KiB`. */
 const QUANTITY = /^-?\d[\d.]*(([nuµm]?s|[mhdw])(\d[\d.]*(m?s|[mh]))*|[kmg]i?b?)?$/i;
 
-/** Switches, names of methods, and what Assay itself writes for a secret. */
+/** Switches, names of methods, and a hidden value. */
 const NO_VALUE =
-  /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt(,.*)?|scram-sha-\d+|[01]|\*{3}|\s*)$|secret\(\w+(\)|$)/is;
+  /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt(,.*)?|scram-sha-\d+|[01]|\*{3}|\s*)$/is;
+/** What Assay itself writes for a secret, also within a value or cut off. */
+const HAS_REFERENCE = /\bsecret\([A-Za-z_]\w*(\)|$)/;
 
 /** What stands in for a value in a file or a log. */
 const PLACEHOLDER = /^(string|\W+|x+|<.*>|\[.*\]|%\w|\$[({]?\w+[)}]?|\$\{.*\}|\$\(.*|\{\{.*)$/is;
@@ -67,6 +69,10 @@ const PLAIN = 'plain';
  */
 export function isSecretSetting(name: string, value: string, origin: Origin): boolean {
   return mayNameSecret(name) && isSecretByRules(name, value, origin);
+}
+
+function isNoValue(value: string): boolean {
+  return NO_VALUE.test(value) || HAS_REFERENCE.test(value);
 }
 
 /** A quick look. No other name has a secret in it or below it. */
@@ -91,13 +97,15 @@ export function namesSecretFile(name: string): boolean {
 
 /** The same as {@link isSecretSetting}, but slow. */
 export function isSecretByRules(name: string, value: string, origin: Origin): boolean {
-  if (origin === 'given' ? NO_VALUE.test(value) : isPlaceholder(value) || VERSION.test(value)) return false;
+  if (origin === 'given' ? isNoValue(value) : isPlaceholder(value) || VERSION.test(value)) return false;
   const all = wordsOf(name);
   const words = all.slice(0, all.findLastIndex((word) => !SUFFIX.test(word)) + 1);
   const [last = '', before] = words.toReversed();
   const isOutput = origin === 'output';
   // Vault calls a password a `secret_id`.
   if (LAST_NOT_SECRET.test(last)) return last === 'id' && before === 'secret' && looksRandom(value);
+  // As in `--session-keys 1000`.
+  if (last === 'keys' && before !== 'api' && /^\d{1,7}$/.test(value)) return false;
   // As in `pass=2` and `secrets=3`.
   if (/^(pass|secrets|passwords|credentials|tokens?|keys)$/.test(last) && /^\d{1,3}$/.test(value)) return false;
   const isPublic = words.some((word) => NOT_SECRET.test(word)) || PUBLIC_TOKEN.test(words.join(' '));
@@ -137,7 +145,7 @@ export function isSecretByRules(name: string, value: string, origin: Origin): bo
 export function isPlaceholder(value: string): boolean {
   const fallback = defaultOf(value);
   if (fallback !== undefined) return isPlaceholder(fallback) || PATH.test(fallback);
-  return NO_VALUE.test(value) || (PLACEHOLDER.test(value) && !(/^[$<[]\w/.test(value) && hasRandomRun(value)));
+  return isNoValue(value) || (PLACEHOLDER.test(value) && !(/^[$<[]\w/.test(value) && hasRandomRun(value)));
 }
 
 /** The value in `${NAME:-value}`, or in Spring's `${name:value}`. */

@@ -93,7 +93,7 @@ function doubtOf(rule: QuorumRule, { judge, doubtOfQuorums }: Reading): string |
   if (rule === 'ElectionQuorum' && appointed) return `${appointed}, which only a change of members allows`;
   if (rule.endsWith('Quorum')) return doubtOfQuorums;
   if (slotless && COMPARE_VALUES.includes(rule))
-    return `the line for ${slotless.type} gives no \`slot\`, so its values were compared with no others`;
+    return `the line for ${slotless.type} gives no \`slot\`, so Assay cannot tell which values were chosen`;
   return undefined;
 }
 

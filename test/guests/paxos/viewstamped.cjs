@@ -108,7 +108,7 @@ const HANDLERS = {
     if (status === 'normal') send(from, { type: 'RecoveryResponse', view, nonce, ...(leads() && { log, committed }) });
   },
   RecoveryResponse(response) {
-    if (status !== 'recovering' || response.nonce !== nonce) return;
+    if (status !== 'recovering' || response.nonce !== nonce || makes('never-recovers')) return;
     if (responses.set(response.from, response).size < QUORUM && !makes('recovers-from-one')) return;
     const latest = Math.max(...[...responses.values()].map((each) => each.view));
     const state = responses.get(primaryOf(latest));

@@ -31,6 +31,17 @@ describe.skipIf(cannotRun)('Viewstamped Replication without a disk', () => {
     expect(violations.length > 0).toBe(mistake !== 'none');
   });
 
+  it('is invalid if a node never recovers, although the others serve', async () => {
+    const { checks } = await run(
+      {
+        ...{ system: 'switch-vsr', systemOptions: { mistake: 'never-recovers' }, backend: 'sim', nodes: 3, seed: 1 },
+        ...{ rate: 10, timeLimitMs: 5000, nemeses: [{ name: 'kill', options: { target: 'one', interval: '1s' } }] },
+      },
+      { catalogue: await paxosCatalogue() },
+    );
+    expect(checks.find(({ checker }) => checker === 'catch-up')?.verdict).toBe('invalid');
+  });
+
   it('loses one node at a time when all are to be killed, and needs no syncs', async () => {
     const nemeses = [
       { name: 'kill', options: { target: 'all', interval: '1s', duration: '2s' } },

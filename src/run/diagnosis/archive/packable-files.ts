@@ -21,7 +21,7 @@ const PROGRAM_STARTS = ['\x7fELF', '\0asm', '#!'];
 
 /** Installed software that {@link INSTALLED} lacks, and what a system generates for its C library, its JVM and TLS. */
 const OF_SYSTEM =
-  /^\/usr\/local\/(lib\w*|share|s?bin)\/|^\/etc\/(ld\.so\.|ld-musl-|ssl\/certs\/|pki\/ca-trust\/|crypto-policies\/|java[^/]*\/|(nsswitch|host|resolv|gai)\.conf$|(passwd|group|hosts|hostname|localtime|timezone|services|protocols|profile|locale\.alias|\w+[-_](release|version))$)/;
+  /^\/usr\/(lib\w*|share)\/|^\/usr\/local\/(lib\w*|share|s?bin)\/|^\/etc\/(ld\.so\.|ld-musl-|ssl\/certs\/|pki\/ca-trust\/|crypto-policies\/|java[^/]*\/|(nsswitch|host|resolv|gai)\.conf$|(passwd|group|hosts|hostname|localtime|timezone|services|protocols|profile|locale\.alias|\w+[-_](release|version))$)/;
 
 /** What version managers such as pyenv install, and the files that choose a version. */
 const OF_VERSION_MANAGER =
@@ -39,8 +39,8 @@ export interface UsedFile {
   readonly status: Stats;
 }
 
-/** Why a file may be packed. */
-export type Provenance = 'package' | 'code' | 'git';
+/** Why a file may be packed. A file of the `system` lies where packages do, but a user may have written it. */
+export type Provenance = 'package' | 'system' | 'code' | 'git';
 
 interface TrackedFiles {
   readonly paths: ReadonlySet<string>;
@@ -64,16 +64,17 @@ export class PackableFiles {
 
   /** Undefined if only the user can know that the file has no secret. */
   provenanceOf(file: UsedFile): Provenance | undefined {
-    if (this.isOfPackage(file)) return 'package';
+    // A project may lie below /usr/share.
+    const named = file.root ? file.path : pathFromProject(file.path, this.project);
+    if (this.isOfPackage(file, named)) return 'package';
+    if (OF_SYSTEM.test(named) || isOfJdk(file, /\/(conf\/|release$)/g)) return 'system';
     if (isCode(file) || (!file.root && this.ofAssay.some((folder) => folderContains(folder, file.path)))) return 'code';
     return this.isTracked(file) ? 'git' : undefined;
   }
 
-  private isOfPackage(file: UsedFile): boolean {
+  private isOfPackage(file: UsedFile, named: string): boolean {
     const { root, path } = file;
-    // A project may lie below /usr/share.
-    const named = root ? path : pathFromProject(path, this.project);
-    if (INSTALLED.test(named) || OF_SYSTEM.test(path) || OF_VERSION_MANAGER.test(path) || isOfJdk(file)) return true;
+    if (INSTALLED.test(named) || OF_VERSION_MANAGER.test(path) || isOfJdk(file, /\/lib\//g)) return true;
     const settings = getOrAdd(this.packagedSettings, root, () => packagedSettingsOf(root));
     return path.startsWith('/etc/') && settings.has(`${path} ${hashOf(file, 'md5')}`);
   }
@@ -121,8 +122,8 @@ function isCode({ root, path, status }: UsedFile): boolean {
 }
 
 /** A JDK may be unpacked anywhere. */
-function isOfJdk({ root, path }: UsedFile): boolean {
-  return [...path.matchAll(/\/(lib\/|conf\/|release$)/g)].some(({ index }) =>
+function isOfJdk({ root, path }: UsedFile, part: RegExp): boolean {
+  return [...path.matchAll(part)].some(({ index }) =>
     ['bin/java', 'lib/modules'].every((name) => existsSync(join(root + path.slice(0, index), name))),
   );
 }

@@ -110,7 +110,7 @@ function lost(read: OperationAttempt): StepResult {
   if (read.answer.type !== 'ok')
     return wrongOutcomeFinding(read, `No read succeeded after the restart. ${NOT_SERVING}`);
   const wayOut =
-    "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`, or `recoversFromPeers: true` if it does that.";
+    "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`, or `recoversFromPeers: true` if it gets its state from its peers.";
   return warning(`${describeAttempt(read)} after the restart, although a write had been acknowledged`, wayOut);
 }
 

@@ -248,6 +248,12 @@ describe('the rules of a commit', () => {
     );
   });
 
+  it('count a node that passes a proposal on only for those slots', () => {
+    const relayed = (slot: number, value: string) => proposed().send('n2', 'n3', propose(1, slot, value));
+    expect(relayed(2, 'b').send('n1', 'n3', commit).broken).toEqual([]);
+    expect(relayed(1, 'a').send('n1', 'n3', commit).broken).toEqual(['CommitQuorum']);
+  });
+
   it('let a later leader learn a chosen value from its promises', () => {
     expect(elect(proposed(), 2, 'n3', 'n2').send('n3', 'n2', { committed: { slot: 2, value: 'b' } }).broken).toEqual(
       [],

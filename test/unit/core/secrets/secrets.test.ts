@@ -69,6 +69,12 @@ describe('a setting', () => {
     expect(isSecretSetting('JWT_SECRET', 'jwt-made-up', 'output')).toBe(true);
   });
 
+  it('is a secret although its value ends like a reference, and a number of keys is none', () => {
+    expect(isSecretSetting('--password', 'MySecret(2024)', 'given')).toBe(true);
+    expect(isSecretSetting('--password', 'secret(DB_PASSWORD)', 'given')).toBe(false);
+    expect(isSecretSetting('--session-keys', '1000', 'given')).toBe(false);
+  });
+
   it('that a rule takes for a secret passes the quick look at its name', () => {
     // The words come from the patterns and strings of the source, so that those of a new rule are tried too.
     const source = readFileSync(new URL('../../../../src/core/secrets/settings.ts', import.meta.url), 'utf8');
