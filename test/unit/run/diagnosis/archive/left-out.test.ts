@@ -79,3 +79,12 @@ it("an image gives a package's settings only if nobody has changed them", () => 
   const { packed } = pack(folderWith({}), Object.keys(files), { files: ['/app/named'] }, image);
   expect(packed).toEqual(['etc/a.conf', 'app/named']);
 });
+
+it("a file that only lies among a system's is searched like the user's own", () => {
+  const files = {
+    'usr/lib/os-release': 'ID=debian',
+    'usr/local/bin/entrypoint.sh': '#!/bin/sh\nexport DB_PASSWORD=madeup2abc',
+    'usr/local/share/app/password.txt': 'madeup',
+  };
+  expect(pack(folderWith({}), Object.keys(files), {}, folderWith(files)).packed).toEqual(['usr/lib/os-release']);
+});
