@@ -118,10 +118,10 @@ export class Suite {
     if (this.state.noMessages) return [];
     return this.playable.filter(({ name, nodes }) => {
       if (this.drawer.target.unstartedSizes.has(nodes)) return false;
-      const { result, tries = 0, isCutShort } = this.rowOf(name);
-      // A second try that happens to go well would not undo a violation.
+      const { result, tries = 0, isCutShort, departure } = this.rowOf(name);
+      // A second try that happens to go well would not undo a violation, or a cluster that did not recover.
       const isDue = result === 'unplayed' || this.needsFreshCluster(name);
-      return isDue || (result === 'not-reached' && tries < MOST_TRIES && !isCutShort);
+      return isDue || (result === 'not-reached' && tries < MOST_TRIES && !isCutShort && !departure);
     });
   }
 

@@ -37,9 +37,15 @@ export function noteValue(instance: Instance, epoch: EpochRecord, node: NodeId, 
   const own = syncsOf && instance.offerOf(epoch, slot);
   const syncs = own && syncsOf(node);
   if (syncs === undefined) return;
-  // The node may have stored the same value from an earlier epoch, unless values keep their epochs.
+  // The node may have stored the same value before, or may keep that of a later epoch, unless values keep their epochs.
   const offers = traits.hasRaftLog ? undefined : instance.slots.get(slot)?.offers;
-  if (offers?.some((offer) => offer !== own && (offer.value === own?.value || instance.context.slotless))) return;
+  if (
+    offers?.some(
+      (offer) =>
+        offer !== own && (offer.value === own?.value || epoch.isBefore(offer.epoch) || instance.context.slotless),
+    )
+  )
+    return;
   const { fresh } = epoch.of(node);
   if (fresh.push({ slot, syncs }) > 2 * KEPT_VALUES) fresh.splice(0, KEPT_VALUES);
 }

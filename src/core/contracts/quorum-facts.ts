@@ -54,7 +54,7 @@ export interface QuorumFacts<Value = unknown> {
 
 /** Values for consecutive slots. In a log without holes, they replace all from `slot` on. */
 export interface Proposal<Value> {
-  /** The slot of the first value. Without it, the values are compared with no others. */
+  /** The slot of the first value. Without it, Assay cannot tell which values are chosen. */
   readonly slot?: number | undefined;
   readonly values: readonly Value[];
   /** If slots are skipped, as between two epochs of Zab: the slot that precedes `slot` in the log. */

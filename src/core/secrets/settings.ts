@@ -47,7 +47,7 @@ const QUANTITY = /^-?\d[\d.]*(([nuµm]?s|[mhdw])(\d[\d.]*(m?s|[mh]))*|[kmg]i?b?)
 const NO_VALUE =
   /^(true|false|yes|no|on|off|none|null|nil|undefined|required|optional|enabled|disabled|simple|jwt(,.*)?|scram-sha-\d+|[01]|\*{3}|\s*)$/is;
 /** What Assay itself writes for a secret, also within a value or cut off. */
-const HAS_REFERENCE = /\bsecret\([A-Za-z_]\w*(\)|$)/;
+const HAS_REFERENCE = /((?<![\w.-])secret\([A-Za-z_]\w*|\bsecret\([A-Z_][A-Z\d_]*)(\)|$)/;
 
 /** What stands in for a value in a file or a log. */
 const PLACEHOLDER = /^(string|\W+|x+|<.*>|\[.*\]|%\w|\$[({]?\w+[)}]?|\$\{.*\}|\$\(.*|\{\{.*)$/is;
@@ -105,7 +105,8 @@ export function isSecretByRules(name: string, value: string, origin: Origin): bo
   // Vault calls a password a `secret_id`.
   if (LAST_NOT_SECRET.test(last)) return last === 'id' && before === 'secret' && looksRandom(value);
   // As in `--session-keys 1000`.
-  if (last === 'keys' && before !== 'api' && /^\d{1,7}$/.test(value)) return false;
+  if (last === 'keys' && !/^(api|secret|private|access|signing)$/.test(before ?? '') && /^\d{1,7}$/.test(value))
+    return false;
   // As in `pass=2` and `secrets=3`.
   if (/^(pass|secrets|passwords|credentials|tokens?|keys)$/.test(last) && /^\d{1,3}$/.test(value)) return false;
   const isPublic = words.some((word) => NOT_SECRET.test(word)) || PUBLIC_TOKEN.test(words.join(' '));

@@ -50,7 +50,7 @@ export function reelected(
 /** S1 and its followers are one node too few to commit. */
 function commitByFew({ commit }: QuorumSizes): string | string[] {
   if (commit < 2) return [];
-  const [few, rest] = [some('S2 S4 S5', commit - 2), some('S5 S4 S2', 5 - commit)];
+  const [few, rest] = [some('S2 S4 S5', commit - 2), some(commit > 3 ? 'S5' : 'S4 S5 S2', 5 - commit)];
   const entries = few
     ? `write 1 at S1; S1 replicates to ${few}!; write 1 at S1; S1 replicates to ${few}`
     : 'hold a new entry from S1 to S2';

@@ -16,11 +16,11 @@ import {
 } from '../../../results/verdict/findings.js';
 import type { ConformanceCase } from '../../../scenarios/conformance/index.js';
 import type { Attempt, PlayedScript } from './player.js';
+import { RECOVERIES } from './witnesses.js';
 
 type Violation = Pick<Finding, 'checker' | 'anomaly'>;
 
 const READS: readonly Verb[] = ['read', 'readWith', 'readWithHeartbeats'];
-const RECOVERIES: readonly Verb[] = ['recovers', 'recoversWithout'];
 
 /** The kinds of violation that show that two nodes have applied different entries. */
 const DIFFERENT_STATES: readonly string[] = ['StateHash', 'replicas-differ'];

@@ -26,7 +26,7 @@ import { type OperationsContext, StepOperations } from './operations.js';
 import { Processes, type ScriptFaults } from './processes.js';
 import { MissingFeature, Stage, type StageContext, Stall, stallOf, WrongDecision } from './stage.js';
 import { playStep } from './steps.js';
-import { beginDecision } from './witnesses.js';
+import { beginDecision, RECOVERIES } from './witnesses.js';
 
 /** How often a script is tried with other roles, beyond once for each of its ways. */
 const RETRIES = 4;
@@ -295,8 +295,9 @@ export class ScriptPlayer {
 }
 
 function outcomeOf(stall: Stall, step: RaftStep, cast: readonly NodeId[]): Outcome {
+  const hasDeparted = stall instanceof WrongDecision && !RECOVERIES.includes(step.verb);
   return {
-    result: stall instanceof MissingFeature ? 'ruled-out' : stall instanceof WrongDecision ? 'departed' : 'not-reached',
+    result: stall instanceof MissingFeature ? 'ruled-out' : hasDeparted ? 'departed' : 'not-reached',
     step: step.text,
     reason: stall.message.replace(/\bn\d+\b/g, (node) => `S${cast.indexOf(node) + 1}`),
     recurs: stall.recurs,

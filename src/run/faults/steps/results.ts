@@ -2,6 +2,7 @@
 
 import { EVIDENCE_CHECK } from '../../../checkers/evidence/evidence.js';
 import type { CheckResult } from '../../../core/contracts/checker.js';
+import { parseStep } from '../../../core/contracts/raft-steps.js';
 import { count } from '../../../core/kernel/count.js';
 import type { CaseResult } from '../../../results/store/cases.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
@@ -10,15 +11,21 @@ import { type CaseCluster, findCase } from '../../../scenarios/conformance/index
 import { hasBrokenOwnRule } from './blame.js';
 import type { Attempt, PlayedScript } from './player.js';
 import { withNames } from './steps.js';
+import { RECOVERIES } from './witnesses.js';
 
 type Checks = RunRecord['checks'] | readonly CheckResult[];
 
-/** Undefined if the run has ended first. */
+/** Undefined if the run has ended before any decision. */
 function resultOf(
   { name, outcome, elections, attempts, rules = [], endedUs = 0 }: PlayedScript,
   checks: Checks,
 ): CaseResult | undefined {
-  if (!outcome) return undefined;
+  if (!outcome) {
+    const { wrongAt, steps = [] } = attempts.find((each) => each.wrongAt && !RECOVERIES.includes(each.wrongAt)) ?? {};
+    const step = steps.find(({ text, isStalled }) => isStalled && parseStep(text).verb === wrongAt)?.text;
+    const reason = 'the run ended after this wrong decision';
+    return step === undefined ? undefined : { name, result: 'departed', step, reason, departure: step, elections };
+  }
   const departures = checks
     .flatMap(({ marked = [] }) => marked)
     .filter(
@@ -26,6 +33,14 @@ function resultOf(
     );
   const [earlier] = departures;
   const own = departures.find((each) => provenAtUs(each) >= (attempts[0]?.steps[0]?.timeUs ?? Infinity));
+  // The witness has shown that the other half elects nobody, which makes that design safe.
+  if (own?.kind === 'CommitByHalf' && outcome.result === 'passed')
+    return {
+      name,
+      result: 'not-reached',
+      reason: `${own.title}; if that is by design, declare \`quorums\``,
+      elections,
+    };
   if (own && outcome.result !== 'ruled-out') {
     const reason = `no harm followed a departure from ${own.kind}: ${own.title}`;
     return { name, result: 'departed', reason, departure: own.kind, elections };

@@ -1,5 +1,5 @@
 import type { QuorumSizes } from '../../../core/contracts/quorums.js';
-import type { WITNESSES } from '../../../core/contracts/raft-steps.js';
+import type { Verb, WITNESSES } from '../../../core/contracts/raft-steps.js';
 import { count } from '../../../core/kernel/count.js';
 import { majority, type NodeId } from '../../../core/kernel/ids.js';
 import { isCampaign, NO_TERM } from '../../../core/ports/message-patterns.js';
@@ -7,6 +7,9 @@ import type { WireEvent } from '../../context/trackers/cluster-view.js';
 import { type Actor, type Decision, electionUs, linger, type StepTable } from './actor.js';
 import { mayBeSnapshot } from './snapshot-steps.js';
 import { MissingFeature, Stall, WrongDecision } from './stage.js';
+
+/** The witnesses that a correct cluster fails if it is only slow. So they alone show no wrong decision. */
+export const RECOVERIES: readonly Verb[] = ['recovers', 'recoversWithout'];
 
 /** Call just before the decisive step. */
 export function beginDecision({ stage, committedIndex }: Pick<Actor, 'stage' | 'committedIndex'>): Decision {
@@ -52,7 +55,9 @@ async function untilShown(actor: Actor, node: NodeId, isWrong: () => boolean, or
   const goal = (event: WireEvent | undefined): boolean => {
     if (isWrong() || !leads()) return true;
     if (!event || !isOfLeader(event, node)) return false;
-    return peers.size === peers.add(event.to).size;
+    const isSecond = peers.has(event.to);
+    peers.add(event.to);
+    return isSecond;
   };
   await stage.watch({ goal, or, withinUs: electionUs(actor) });
   return !leads() && !decision.events.slice(from).some((event) => isOfLeader(event, node));
@@ -82,9 +87,9 @@ async function untilRead(actor: Actor): Promise<void> {
  * and still be a quorum by the adapter's word.
  */
 function wrongWith({ stage }: Actor, kind: keyof QuorumSizes, helpers: readonly WireEvent[], what: string): Stall {
-  const { quorums } = stage.context;
+  const { quorums, nodes } = stage.context;
   const size = quorums[kind];
-  const isQuorum = size < majority(quorums.voters) && new Set(helpers.map(({ from }) => from)).size + 1 >= size;
+  const isQuorum = size < majority(nodes.length) && new Set(helpers.map(({ from }) => from)).size + 1 >= size;
   return isQuorum
     ? new MissingFeature(
         `by the adapter's quorums, ${count(size, 'node')} may ${kind === 'commit' ? 'commit' : 'elect'}`,

@@ -348,6 +348,14 @@ describe('an answer without a sync since its request', () => {
     expect(elect(cluster, 1, 'n1', 'n2').result.marked).toBeUndefined();
   });
 
+  it('is none for a value that the node need not store, because it keeps a later one', () => {
+    const { marked } = new Transcript(3, {}, { syncsOf: () => 0 })
+      .send('n3', 'n2', propose(2, 1, 'c'))
+      .send('n1', 'n2', propose(1, 1, 'b'))
+      .send('n2', 'n1', accept(1, 1)).result;
+    expect(marked).toBeUndefined();
+  });
+
   it('is found although a later proposal has arrived meanwhile', () => {
     const { marked = [] } = new Transcript(3, {}, { syncsOf: () => 0 })
       .send('n1', 'n2', { epoch: 1, proposed: { slot: 1, values: ['a'] } })

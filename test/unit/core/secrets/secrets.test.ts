@@ -70,7 +70,9 @@ describe('a setting', () => {
   });
 
   it('is a secret although its value ends like a reference, and a number of keys is none', () => {
-    expect(isSecretSetting('--password', 'MySecret(2024)', 'given')).toBe(true);
+    for (const value of ['MySecret(2024)', 'top-secret(abc)'])
+      expect(isSecretSetting('--password', value, 'given')).toBe(true);
+    expect(isSecretSetting('--secret-keys', '4829103', 'given')).toBe(true);
     expect(isSecretSetting('--password', 'secret(DB_PASSWORD)', 'given')).toBe(false);
     expect(isSecretSetting('--session-keys', '1000', 'given')).toBe(false);
   });

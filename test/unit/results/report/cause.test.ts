@@ -279,6 +279,26 @@ describe('a failed case', () => {
     expect(casesOf([{ ...script, attempts }], lost)[0]?.result).toBe('failed');
   });
 
+  it.each([
+    ['hasRefused', 'departed'],
+    ['recovers', undefined],
+  ] as const)('that the run has cut short after a wrong %s is %s', (wrongAt, result) => {
+    const text = wrongAt === 'recovers' ? 'the cluster recovers' : 'S2 has refused S3';
+    const attempts = [{ ...attempt, wrongAt, steps: [{ text, timeUs: 1e6, isStalled: true as const }] }];
+    expect(casesOf([{ ...script, attempts }], [])[0]?.result).toBe(result);
+  });
+
+  it('has not departed from its rule if half of the nodes commit, and the other half elect nobody', () => {
+    const marked = [{ ...anomaly('CommitByHalf', 2), reason: 'no-safety-property' as const }];
+    const played = { ...script, rules: ['CommitByHalf'], outcome: { result: 'passed' }, endedUs: 3e6 } as const;
+    expect(
+      casesOf(
+        [played],
+        invalid([]).map((check) => ({ ...check, verdict: 'valid', marked })),
+      ),
+    ).toMatchObject([{ result: 'not-reached', reason: expect.stringContaining('declare `quorums`') }]);
+  });
+
   it('is not excused by a lost rename after its violation', () => {
     const checks = invalid([
       anomaly('lost-write', 3, { operations }),
