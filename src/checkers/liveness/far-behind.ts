@@ -77,6 +77,8 @@ export class FarBehindChecker {
   violation: Anomaly | undefined;
   private suspicion: string | undefined;
   private readonly replicas = new Map<NodeId, Replica>();
+  /** The nodes that have ever reported an applied index above 0. */
+  private readonly haveApplied = new Set<NodeId>();
   private readonly progress = { index: 0, rises: 0, operations: 0 };
   private usesApplied = false;
   private longestHaltUs: Micros = 0;
@@ -178,10 +180,10 @@ export class FarBehindChecker {
     return !traitors.has(node) && !(promise && forgetful.has(node));
   }
 
-  /** A node that applies nothing at all may be a witness, unless the system is Byzantine. */
+  /** A node that has never applied anything may be a witness, unless the system is Byzantine. */
   private isCompared(node: NodeId): boolean {
     const index = this.replicas.get(node)?.index;
-    const mayBeWitness = index === 0 && this.usesApplied && !this.health.promise;
+    const mayBeWitness = this.usesApplied && !this.haveApplied.has(node) && !this.health.promise;
     return index !== undefined && !mayBeWitness && this.isCorrect(node);
   }
 
@@ -206,6 +208,7 @@ export class FarBehindChecker {
     if (status.holdsNoReplica || this.options.witnesses.includes(node)) return void replicas.delete(node);
     const index = this.isCorrect(node) ? this.indexIn(status) : undefined;
     if (index === undefined) return;
+    if (this.usesApplied && index > 0) this.haveApplied.add(node);
     const { lastIndex = 0 } = status;
     const before = replicas.get(node);
     const replica: Replica = { index, lastIndex, answeredUs: timeUs, halt: before?.halt };

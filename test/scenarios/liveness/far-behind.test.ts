@@ -23,6 +23,12 @@ it('a node that stands still while the others go far ahead is left behind, witho
   });
 });
 
+it('so is one that falls back to index 0 and stays there', async () => {
+  let reports = 0;
+  const result = await catchUpIf((index) => at(index > 0 && ++reports <= 2 ? index : 0));
+  expect(result?.anomalies[0]?.title).toContain('n3 stayed at applied index 0');
+});
+
 it('so is one that commits entries and does not apply them', async () => {
   const status: System['status'] = async (...asked) => {
     const real = await raft.status(...asked);
