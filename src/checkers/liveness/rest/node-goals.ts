@@ -87,6 +87,8 @@ export function farBehindGoal(checker: FarBehindChecker, nowUs: () => Micros, un
     observe({ kind, timeUs }) {
       rises ??= checker.rises;
       if (kind === 'asked') asked++;
+      // A stored run may have ended without waiting for this goal. `catch-up` then names the node as not checked.
+      if (kind === 'rested') isOver = true;
       if (kind !== 'statuses') return;
       polls++;
       polledUs = timeUs;
