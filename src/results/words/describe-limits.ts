@@ -6,6 +6,8 @@ import { hasRun } from '../store/function-coverage.js';
 const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
 const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
 const OF_VOTES = /\b(terms?|vot(es?|ed)|ballots?|epochs?|meta\w*|hard ?state|lock|pid)\b/;
+/** Tested on a file's own name, because a folder with such a name may hold anything. */
+const OF_OTHER_STATE = /\b((raft|node)?state(?! machine)|stable|persistent|conf(ig\w*)?|te?mp)\b/;
 const TEMPORARY = /\.te?mp(\/|$)/;
 const INSTALLS = /\b(install|handle) (full )?snapshot$/;
 const MAKES_OR_SENDS = /\b(take|create|make|build|save|write|persist|send)( \w+)? snapshot\b/;
@@ -60,7 +62,8 @@ export function describeLimits({
 /** A snapshot may have any name, and a node that removes a log file, or replaces its only one, has most likely taken one. */
 function mayBeOfSnapshot(operation: FileOperation): boolean {
   const { step, file } = operation;
-  if (!namesAny([operation], OF_LOG)) return !namesAny([operation], OF_VOTES);
+  if (!namesAny([operation], OF_LOG))
+    return !namesAny([operation], OF_VOTES) && !OF_OTHER_STATE.test(wordsOf(file.slice(file.lastIndexOf('/') + 1)));
   // The names of segments have numbers, and a new one may get its name by a rename.
   return step === 'remove' || (step === 'rename' && !file.includes('#'));
 }

@@ -327,8 +327,10 @@ it('no snapshot is said to be missing if a file of any name could be one, or a p
     describeLimits({
       fileOperations: Object.fromEntries(['create:/wal-#', ...names].map((name) => [name, { seen: 1, crashes: 0 }])),
     });
-  expect(limitsAfter('rename:/voted-for')).toContain('no snapshot');
-  expect([limitsAfter('rename:/image'), limitsAfter('remove:/wal-#')]).toEqual([undefined, undefined]);
+  for (const file of ['voted-for', 'state.json', 'raft_state.bin'])
+    expect(limitsAfter('create:/tmp#', `create:/${file}.new`, `rename:/${file}`), file).toContain('no snapshot');
+  for (const name of ['rename:/image', 'rename:/state/image', 'rename:/state-machine', 'remove:/wal-#'])
+    expect(limitsAfter('rename:/state.json', name), name).toBeUndefined();
 });
 
 it('a restart from a snapshot is not taken for its installation', () => {
