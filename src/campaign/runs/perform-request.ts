@@ -185,6 +185,8 @@ async function performOnce(
     onRestartTime: stopwatch.countRestart,
     catalogue,
     needsOnlyVerdict,
+    // A certificate or a proof rests on each of these runs, and repeats one that has tested too little.
+    mustStrikeLeader: keeps === 'always',
     dropReplayableTrace: true,
     repeating,
   };

@@ -82,6 +82,8 @@ export interface EvidenceOptions {
   readonly companions?: readonly MachineId[];
   /** Whether the nemeses should cause at least one leader change, if any of their faults strikes the leader. */
   readonly expectLeaderChange: boolean;
+  /** Whether that change is needed even if no fault strikes the leader. Default: false. */
+  readonly mustStrikeLeader?: boolean | undefined;
   /** The system's terms for a leader and a leader change. Default: Raft's. */
   readonly words?: NodeWords | undefined;
   /** Operations per second that the clients should invoke. At least 5 % of the resulting total must be acknowledged. */
@@ -331,7 +333,7 @@ class EvidenceChecker implements Checker {
   }
 
   private unknownReasons(): string[] {
-    const { expectLeaderChange, ratePerSecond = 0, load } = this.options;
+    const { expectLeaderChange, mustStrikeLeader, ratePerSecond = 0, load } = this.options;
     const declined = this.declined();
     const nemeses = this.options.nemeses.filter(({ name }) => !declined.includes(name));
     const { wanted, minOk, wereBusy } = this.demand();
@@ -384,7 +386,8 @@ class EvidenceChecker implements Checker {
           ? `no ${words.change} was seen although the faults should have deposed a ${words.leader} (according to the nodes' status${again})`
           : `no node ever reported a ${words.leader}`,
       );
-    }
+    } else if (expectLeaderChange && mustStrikeLeader && this.sparedLeader())
+      reasons.push(`no ${words.change} was seen, because no fault struck the ${words.leader}`);
     return reasons;
   }
 

@@ -32,6 +32,7 @@ export function createWorkloadAndCheckers(
   dropped: () => number = () => 0,
   memberChanges: () => MemberChanges | undefined = () => undefined,
   waitedUs: () => number = () => 0,
+  mustStrikeLeader = false,
 ): {
   workload: WorkloadRun;
   checkers: IsolatedChecker[];
@@ -85,6 +86,7 @@ export function createWorkloadAndCheckers(
       dropped,
       waitedUs,
       expectLeaderChange: !commands && expectsLeaderChange(plan),
+      mustStrikeLeader,
       ...(commands && { load: commands }),
       words: wordsOf(system, systemOptions),
       // Require only one successful operation from a schedule. It may have very few, and its run only has to show

@@ -51,6 +51,8 @@ interface RunSettings {
    * Whether to skip the long wait that distinguishes a stuck cluster from a slow one, if the run is invalid either way.
    */
   readonly needsOnlyVerdict: boolean;
+  /** Whether faults that could depose the leader, but all miss it, are too little evidence instead of a warning. */
+  readonly mustStrikeLeader: boolean;
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
   readonly hashed: boolean;
   /**

@@ -129,6 +129,7 @@ export class RunContext {
       () => this.droppedOperations,
       () => this.members.changes,
       waitedUs,
+      environment.mustStrikeLeader,
     );
     this.workload = workload;
     this.commands = commands;

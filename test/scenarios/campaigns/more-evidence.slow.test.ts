@@ -4,6 +4,7 @@ import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js'
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
@@ -78,8 +79,10 @@ describe('a campaign in real time', () => {
 });
 
 describe('a simulated campaign', () => {
-  /** Performs the first run with only `pause` itself, with pauses that are too short to depose the leader. */
-  function withBriefPauses(others: Pool, onRun = () => {}): Pool {
+  const BRIEF_PAUSES = { name: 'pause', options: { duration: '50ms' } };
+
+  /** Performs the first run with only `pause` itself, with faults that do not depose the leader. */
+  function withMildFaults(others: Pool, onRun = () => {}, nemesis: RunOptions['nemeses'][number] = BRIEF_PAUSES): Pool {
     const here = new RunPool(0, catalogue);
     let isFirst = true;
     return {
@@ -91,14 +94,13 @@ describe('a simulated campaign', () => {
         if (!isFirst || options.nemeses.map(({ name }) => name).join() !== 'pause')
           return others.perform(request, environment);
         isFirst = false;
-        const nemeses = [{ name: 'pause', options: { duration: '50ms' } }];
-        return here.perform({ ...request, options: { ...options, nemeses } }, environment);
+        return here.perform({ ...request, options: { ...options, nemeses: [nemesis] } }, { ...environment, catalogue });
       },
     };
   }
 
   it('repeats a run without a leader change, and names it', async () => {
-    const pool = withBriefPauses(new RunPool(0, catalogue));
+    const pool = withMildFaults(new RunPool(0, catalogue));
     const { record } = await certify(SMALL, await smallEnvironment({ pool }));
     expect(record.verdict).toBe('valid');
     const replaced = record.replaced?.find(({ title }) => /^register × pause[^+]*$/.test(title));
@@ -106,10 +108,21 @@ describe('a simulated campaign', () => {
     expect(record.evidence?.summary).toContain(replaced?.runId);
   });
 
+  it('repeats a run without a leader change whose faults have all missed the leader', async () => {
+    const ofFollowers = { name: 'partition', options: { shape: 'follower-minority' } };
+    const pool = withMildFaults(
+      imaginaryPool(1, () => 'valid'),
+      undefined,
+      ofFollowers,
+    );
+    const { record } = await certify(SMALL, await smallEnvironment({ pool }));
+    expect(record.replaced).toMatchObject([{ headline: expect.stringContaining('no fault struck the leader') }]);
+  });
+
   it('repeats a run without a leader change before further seeds use up the budget', async () => {
     let runs = 0;
     const others = imaginaryPool(1, () => 'valid');
-    const pool = withBriefPauses(others, () => void runs++);
+    const pool = withMildFaults(others, () => void runs++);
     const environment = await smallEnvironment({ pool, budgetMs: 5.5 * HOUR_MS, nowMs: () => runs * HOUR_MS });
     const { record } = await certify({ ...SMALL, profile: 'standard' }, environment);
     expect(record.budget?.leftOut).not.toEqual([]);
