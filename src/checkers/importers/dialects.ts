@@ -110,7 +110,8 @@ export function failureOf({ error, value }: HistoryRecord): string {
   return reason === undefined ? UNEXPLAINED_ERROR : typeof reason === 'string' ? reason : JSON.stringify(reason);
 }
 
-const OTHER_VALUE = /mismatch|precondition.?failed|compar\w*.?failed|unexpected.?value/i;
+const OTHER_VALUE =
+  /^\W*mismatch\W*$|(cas|value|compare).?mismatch|precondition.?failed|compar\w*.?failed|unexpected.?value/i;
 const NO_SUCH_KEY = /key.?(not.?found|does.?not.?exist)|no.?such.?key|^\W*(404\W*)?not.?found\W*$/i;
 
 /**

@@ -53,6 +53,8 @@ const UNTIMED_US = 1000;
 interface OpenOperation {
   readonly record: HistoryRecord;
   readonly event: InvokeEvent;
+  /** Whether its key was among `writtenKeys` when it began. */
+  readonly followsWrite: boolean;
 }
 
 /** A record with its time in nanoseconds. */
@@ -101,6 +103,10 @@ export class JepsenEventConverter {
   private mismatches = 0;
   private hidesReasons = false;
   private initialReads = 0;
+  /** The keys with an acknowledged update. Only kept if an initial value is given. */
+  private readonly writtenKeys = new Set<string | undefined>();
+  /** A nemesis shows that Jepsen wrote the history, whatever it was converted to. */
+  private hasNemesis = false;
   private readonly remarks: string[] = [];
 
   constructor(
@@ -117,6 +123,7 @@ export class JepsenEventConverter {
     for (const { process } of records) {
       if (process === undefined) this.filler.skip(RECORD_SIZE);
       else this.filler.keep(RECORD_SIZE);
+      this.hasNemesis ||= process === undefined;
     }
     if (this.head === undefined) return this.convert(records);
     const key = this.keyOfFile;
@@ -322,7 +329,7 @@ export class JepsenEventConverter {
     if (record.type === 'invoke') {
       if (open) throw this.twiceAtWork(record, open.record);
       const event = this.invocation(record, timeUs);
-      this.open.set(record.process, { record, event });
+      this.open.set(record.process, { record, event, followsWrite: this.writtenKeys.has(event.key) });
       return event;
     }
     if (open === undefined) {
@@ -369,10 +376,11 @@ export class JepsenEventConverter {
     return value === null ? { kind, timeUs, process, f, key } : { kind, timeUs, process, f, key, value };
   }
 
-  private completion({ record: invoke, event }: OpenOperation, record: HistoryRecord, timeUs: number): CompletionEvent {
+  private completion(open: OpenOperation, record: HistoryRecord, timeUs: number): CompletionEvent {
+    const { record: invoke, event, followsWrite } = open;
     const { process, f, key } = event;
     if (record.type === 'fail') {
-      const value = isRead(f) && foundNoKey(record) ? this.resultOfNilRead(record) : undefined;
+      const value = isRead(f) && foundNoKey(record) ? this.resultOfNilRead(record, followsWrite) : undefined;
       if (value !== undefined) return { kind: 'ok', timeUs, process, f, ...(key !== undefined && { key }), value };
       const error = f === 'cas' && this.foundOtherValue(invoke, record) ? CAS_MISMATCH : failureOf(record);
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error };
@@ -382,7 +390,8 @@ export class JepsenEventConverter {
       const error = String(reason ?? (typeof value === 'string' ? value : 'unknown'));
       return { kind: 'info', timeUs, process, f, ...(key !== undefined && { key }), error };
     }
-    const found = this.answer(record, key) ?? (isRead(f) ? this.resultOfNilRead(record) : null);
+    if (this.options.initial !== undefined && !isRead(f)) this.writtenKeys.add(key);
+    const found = this.answer(record, key) ?? (isRead(f) ? this.resultOfNilRead(record, followsWrite) : null);
     if (found === undefined) {
       this.nilReads++;
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error: NIL_READ_ERROR };
@@ -393,15 +402,15 @@ export class JepsenEventConverter {
   }
 
   /** What a read without a value has found. Undefined if that is not known. */
-  private resultOfNilRead({ statesValue, type, place }: HistoryRecord): Value | undefined {
+  private resultOfNilRead({ statesValue, type, place }: HistoryRecord, followsWrite: boolean): Value | undefined {
     this.seen.nilRead = true;
     const given = this.dialect?.nilRead;
     if (given) return given === 'nothing' ? null : undefined;
-    if (type === 'ok' && statesValue) return null;
+    if (type === 'ok' && statesValue && !this.hasNemesis) return null;
     if (this.conventions.meet('nilRead', place)) return undefined;
     // Knossos's registers begin with 0, although the store has no such key yet.
     const { initial = null } = this.options;
-    if (typeof initial !== 'number' && typeof initial !== 'string') return null;
+    if (followsWrite || (typeof initial !== 'number' && typeof initial !== 'string')) return null;
     this.initialReads++;
     return initial;
   }

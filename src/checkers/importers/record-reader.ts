@@ -39,6 +39,8 @@ const OTHER_NAMES = {
   request: /^(v|val|arg|argument|input)$/i,
   answer: /^(v|val|result|res|ret|returned|output)$/i,
 } as const;
+/** Those that a record may have beside the `value` of its request. */
+const RESULT_FIELD = /^(result|res|ret|returned|output)$/i;
 const TIME_FIELDS = ['time', 'timestamp', 'ts'];
 const FIELDS = new Set([
   'type',
@@ -65,6 +67,8 @@ export class RecordReader {
   private readonly ignored = new Set<string>();
   /** The fields that stood in for a missing `key` or `value`. */
   private readonly renamed = new Map<string, 'key' | 'value'>();
+  /** The types and functions whose records have had a `value`, and whether one of those was not null. */
+  private readonly valued = new Map<string, boolean>();
 
   constructor(private readonly syntax: Syntax) {}
 
@@ -88,11 +92,10 @@ export class RecordReader {
     const process = client === undefined ? 0 : this.processOf(client, type);
     // Jepsen's keywords keep their colon if its history is converted to JSON.
     const isUsers = this.syntax === 'json' && map.type === type && process !== undefined;
-    const key = map.key ?? (isUsers ? this.standIn(map, 'key', OTHER_NAMES.key) : undefined);
-    const names = type === 'invoke' ? OTHER_NAMES.request : type === 'ok' ? OTHER_NAMES.answer : undefined;
-    const value = map.value ?? (isUsers && names ? this.standIn(map, 'value', names) : undefined);
-    const statesValue =
-      isUsers && (value !== undefined || Object.keys(map).some((name) => name === 'value' || names?.test(name)));
+    const key = isUsers && map.key === undefined ? this.standIn(map, 'key', OTHER_NAMES.key) : (map.key ?? undefined);
+    const { value, isStated } = isUsers ? this.usersValue(map, type) : { value: map.value, isStated: false };
+    // A converter may also drop the colons. Jepsen gives each record these two fields.
+    const statesValue = isStated && (map.index === undefined || map.time === undefined);
     if (process !== undefined) this.noteIgnored(map, timeNs);
     return {
       place,
@@ -120,6 +123,23 @@ export class RecordReader {
       ([name, own]) => `the field "${name}" is used where a record has no "${own}"`,
     );
     return [...this.notesOnClients(), ...renamed, ...(names.length > 0 ? [ignored] : [])];
+  }
+
+  /** Another field stands in for `value` only while no record of this type and function has had one. */
+  private usersValue(
+    map: { readonly [key: string]: Value },
+    type: HistoryRecord['type'],
+  ): { readonly value: Value | undefined; readonly isStated: boolean } {
+    const kind = `${type} ${nameOf(map.f)}`;
+    if (map.value !== undefined) {
+      const isInUse = map.value !== null || this.valued.get(kind) === true;
+      this.valued.set(kind, isInUse);
+      const isStated = isInUse || !Object.keys(map).some((name) => map[name] !== null && RESULT_FIELD.test(name));
+      return { value: map.value, isStated };
+    }
+    const names = type === 'invoke' ? OTHER_NAMES.request : type === 'ok' ? OTHER_NAMES.answer : undefined;
+    if (!names || this.valued.has(kind)) return { value: undefined, isStated: false };
+    return { value: this.standIn(map, 'value', names), isStated: Object.keys(map).some((name) => names.test(name)) };
   }
 
   private standIn(map: { readonly [key: string]: Value }, own: 'key' | 'value', names: RegExp): Value | undefined {

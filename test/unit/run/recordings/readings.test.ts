@@ -55,6 +55,26 @@ describe('a history that allows two readings', () => {
     ["Jepsen's read of nil", edn(write(1), read(null)), '--nil-read', ...NIL],
     ['a read without a value', json(write(1), read(undefined)), '--nil-read', ...NIL],
     [
+      "Jepsen's index and time in JSON",
+      json(...[...write(1), ...read(null)].map((each, index) => [{ ...each, index, time: index }])),
+      '--nil-read',
+      ...NIL,
+    ],
+    ['a nemesis in JSON', json(write(1), read(null), [{ process: 'nemesis', type: 'info' }]), '--nil-read', ...NIL],
+    ['a null beside a result', json(write(1), read(null, { result: 1 })), '--nil-read', ...NIL],
+    [
+      'a read that omits the value which others have',
+      json(write(1), read(1), read(undefined, { v: 1 })),
+      '--nil-read',
+      ...NIL,
+    ],
+    ...['mismatch', 'value mismatch'].map((error): [string, string, string, Options, Options] => [
+      `the error "${error}"`,
+      json(write(1), failedCas([1, 2], { error })),
+      '--failed-cas',
+      ...CAS,
+    ]),
+    [
       'a read that fails for a missing key',
       json(write(1), read(1), operation('read', {}, { type: 'fail', error: 'key-does-not-exist' })),
       '--nil-read',
@@ -130,6 +150,10 @@ describe('a history that allows two readings', () => {
   it('may have nil for the given initial value, which hides no lost write', async () => {
     expect((await check(edn(read(null), write(1), read(1)), { initial: 0 })).verdict).toBe('valid');
     expect((await check(edn(write(1), read(null)), { initial: 0 })).verdict).toBe('unknown');
+    expect((await check(edn(write(1), write(0), read(null)), { initial: 0 })).verdict).toBe('unknown');
+    expect((await check(edn(write(1, { key: 1 }), read(null, { key: 2 })), { initial: 0 })).verdict).toBe('valid');
+    const during = read(null, { process: 1 }).toSpliced(1, 0, ...write(1));
+    expect((await check(edn(during), { initial: 0 })).verdict).toBe('valid');
   });
 
   it('names only the conventions that decide, with their lines', async () => {
@@ -149,6 +173,7 @@ describe('a history that says what it means', () => {
 
   it.each<[string, string, Options?]>([
     ['a read of null in JSON', json(write(1), read(1), read(null))],
+    ['a null beside a field that could stand in for it', json(write(1), read(null, { v: 1 }))],
     [
       'the same with a key in each pair',
       json(write(['a', 1]), operation('read', { value: ['a', null] }, { value: ['a', null] })),
@@ -176,6 +201,9 @@ describe('a history that says what it means', () => {
 
   it.each<[string, string]>([
     ['a compare-and-set that fails for another reason', json(write(1), failedCas([1, 2], { error: 'not leader' }))],
+    ['a mismatch of something else', json(write(1), failedCas([1, 2], { error: 'term mismatch' }))],
+    ['a key of null beside another field', json(write(1, { key: null, k: 1 }), read(1, { key: null, k: 2 }))],
+    ['results beside the values of writes', json(write(1), operation('read', {}, { result: 1 }))],
     [
       'a client that gives no reason for any failure',
       edn(write(1), read(1), operation('read', {}, { type: 'fail' }), failedCas([1, 2])),
