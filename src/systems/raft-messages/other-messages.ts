@@ -141,8 +141,11 @@ export class OtherMessages {
     const known = this.termOf(term);
     const isAnswer = asked !== undefined || Boolean(body.in_reply_to);
     if (isMappedSnapshot) {
-      // A request and its answer may have the same type.
-      const isRequest = !isAnswer && names.isMappedSnapshot(type) && (known.leader ?? writer) === writer;
+      // If a request and its answer may have the same type, only the writer tells them apart.
+      const { InstallSnapshot, InstallSnapshotResponse } = names.mapping;
+      const hasOwnType = InstallSnapshot?.type && InstallSnapshotResponse?.type && !isSnapshotAnswer;
+      const isRequest =
+        !isAnswer && names.isMappedSnapshot(type) && (hasOwnType || (known.leader ?? writer) === writer);
       if (isRequest) this.asks(envelope, { type, isHeartbeat: false });
       return isRequest ? this.snapshots.request(fields, term) : this.snapshots.response(fields, term);
     }

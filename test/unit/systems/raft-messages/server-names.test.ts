@@ -153,6 +153,11 @@ describe('a mapping of snapshots and heartbeats', () => {
     expect(messages[1]).toEqual({ type: 'InstallSnapshotResponse', term: 1 });
   });
 
+  it("takes a rival leader's snapshot for a request, if answers have a type of their own", () => {
+    const { messages } = unpaired({ InstallSnapshot, InstallSnapshotResponse: { type: 'stored' } }, ['n2', dump]);
+    expect(messages).toEqual([{ type: 'InstallSnapshot', term: 1, lastIncludedIndex: 9, lastIncludedTerm: 1 }]);
+  });
+
   it('does not miss the fields of a snapshot in a run without one', () => {
     expect([...unpaired({ InstallSnapshot }).unused]).toEqual([]);
   });
