@@ -22,10 +22,12 @@ export function withUnshrunk(bugs: readonly Bug[], state: BugsState): Occurrence
  * Gives entries to the night's violations that the next night would not find by replaying the folder. It changes no other
  * entry, because only a whole night can tell their states.
  *
+ * @param unshrunk all that wait to be shrunk, also those for which the record has no room
  * @throws AssayError if the folder cannot be written
  */
-export function writeEarlyEntries(folder: BugFolder, state: BugsState): void {
-  const { entries } = groupByBug(folder.bugs, { ...state, occurrences: withUnshrunk(folder.bugs, state) }, state);
+export function writeEarlyEntries(folder: BugFolder, state: BugsState, unshrunk: Occurrence[]): void {
+  const all = withUnshrunk(folder.bugs, { ...state, unshrunk });
+  const { entries } = groupByBug(folder.bugs, { ...state, occurrences: all }, state);
   const occurrences = entries
     .filter(
       ({ bug, replays }) => !acceptanceReasonOf(bug) && replays.every(({ conclusion }) => conclusion !== 'occurs'),
@@ -53,6 +55,15 @@ export function withoutEarlyEntries<Folder extends BugFolder>(
   const isEarly = ({ name, group, reason }: Bug) =>
     state.entered?.includes(name) && !group && !reason && !isListed(name);
   return { ...folder, bugs: folder.bugs.filter((bug) => !isEarly(bug)) };
+}
+
+/** The early entries that a resumed night may replace: those that do not count as stored, and that its record can make again. */
+export function replaceableEntries(folder: BugFolder, earlier: BugsState): string[] {
+  const stored = withoutEarlyEntries(folder, earlier).bugs;
+  const files = [...earlier.occurrences, ...(earlier.unshrunk ?? [])].map(({ examined }) => examined?.schedule.file);
+  return folder.bugs
+    .filter((bug) => !stored.includes(bug) && bug.schedules.every(({ file }) => files.includes(file)))
+    .map(({ name }) => name);
 }
 
 /** Removes the night's early entries, except for these bugs. */

@@ -185,11 +185,7 @@ class Loop {
 
   private soFar(): StoredCampaign {
     const { folder, record, strategy, environment } = this;
-    try {
-      this.write();
-    } catch {
-      // The last write reports a full disk.
-    }
+    this.tryToWrite('all');
     return { record: judgeCampaign(record, strategy.rules, environment.store), folder: folder.path };
   }
 
@@ -393,7 +389,7 @@ class Loop {
   }
 
   private tell({ failures, headline, steps, unshrunk }: EarlyViolation, request: RunRequest): void {
-    if (unshrunk) this.ledger.keep?.(unshrunk);
+    if (unshrunk && this.ledger.keep?.(unshrunk)) this.tryToWrite('json');
     if (this.record.search) this.environment.onFound?.({ failures, headline, steps }, request);
   }
 
@@ -452,6 +448,14 @@ class Loop {
   /** Waits until the condition holds. Checks it whenever a turn ends, and every `pollMs`. */
   private async until(holds: () => boolean, pollMs?: number): Promise<void> {
     while (!holds()) await Promise.race(pollMs === undefined ? this.running : [...this.running, delay(pollMs)]);
+  }
+
+  private tryToWrite(files: 'all' | 'json'): void {
+    try {
+      this.write(files);
+    } catch {
+      // The last write reports a full disk.
+    }
   }
 
   private write(files: 'all' | 'json' = 'all'): void {

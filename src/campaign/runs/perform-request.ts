@@ -41,7 +41,7 @@ import { assessRun, failureOccurrencesIn } from './run-assessment.js';
 import type { RunRequest } from './run-request.js';
 import { type EarlyViolation, isInterrupted, type RunSummary, summaryOfRun } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
-import { unshrunkRunOf } from './unshrunk-run.js';
+import { unshrunkRunsOf } from './unshrunk-run.js';
 import { blameSize, maySizeBeAtFault } from './unstarted-size.js';
 
 const OBSERVERS = {
@@ -168,7 +168,7 @@ async function performOnce(
     ...changed?.conclude(),
     ...(recorder &&
       record.verdict === 'invalid' && {
-        unshrunk: unshrunkRunOf(record, assessRun(record, request, signal.aborted).occurrences, recorder, request),
+        unshrunk: unshrunkRunsOf(record, assessRun(record, request, signal.aborted).occurrences, recorder, request),
       }),
     ...(record.cases && episodes && { decisivePlaces }),
   });
@@ -200,7 +200,7 @@ async function performOnce(
       if (reading.isKept && record.verdict === 'invalid' && !maySizeBeAtFault(request, record))
         onViolation?.({
           ...violationOf(reading.news, reading.failures),
-          unshrunk: unshrunkRunOf(record, reading.occurrences, recorder, request),
+          unshrunk: unshrunkRunsOf(record, reading.occurrences, recorder, request),
         });
       isKept ||= reading.isKept;
       return reading.isKept || reading.isExample;

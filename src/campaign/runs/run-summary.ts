@@ -60,7 +60,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly failureOccurrences?: readonly FailureOccurrence[];
   /** Only if the request has `samples`. */
   readonly occurrences?: readonly Occurrence[];
-  readonly unshrunk?: UnshrunkRun | undefined;
+  readonly unshrunk?: readonly UnshrunkRun[];
   /** Present only if the run has a folder, or if the request has no `observes`. */
   readonly record?: RunRecord;
   /** What ended the run early, or kept it from starting. */

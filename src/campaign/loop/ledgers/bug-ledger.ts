@@ -12,14 +12,14 @@ import {
 } from '../../../results/store/bugs.js';
 import { type CampaignRecord, storedRunsOf } from '../../../results/store/campaign-record.js';
 import { deleteResult } from '../../../results/store/clean-results.js';
-import { failureOf } from '../../../results/verdict/failure.js';
+import { failureOf, sameFailure } from '../../../results/verdict/failure.js';
 import { listedFailures } from '../../../results/verdict/known.js';
 import { matches } from '../../../results/verdict/matching.js';
 import { mayBeBug } from '../../../results/verdict/unknowns.js';
 import { setupOfSchedule } from '../../../run/record/setup.js';
 import { bugsAfterNight } from '../../bugs/after-night.js';
 import { BugShrinkBacklog } from '../../bugs/bug-backlog.js';
-import { withoutEarlyEntries, withUnshrunk, writeEarlyEntries } from '../../bugs/early-entries.js';
+import { replaceableEntries, withoutEarlyEntries, withUnshrunk, writeEarlyEntries } from '../../bugs/early-entries.js';
 import { asUnshrunk } from '../../bugs/examine.js';
 import { currentCommit } from '../../bugs/git.js';
 import { ScheduleReplay } from '../../bugs/replay-schedule.js';
@@ -47,7 +47,7 @@ const MOST_LATE_SECONDS = 5;
 /** After so many runs have been stored as samples, only a violation of a new name gets another. */
 const MOST_SAMPLES = 16;
 
-/** So many whole schedules wait in the record at most. The same number of violations is shrunk. */
+/** So many whole schedules wait in the record at most. Further ones wait in memory, and in the folder. */
 const MOST_UNSHRUNK = 8;
 
 /** Adds `--bugs` to another ledger: it replays the folder's bugs, and keeps one run for each violation and its faults. */
@@ -57,6 +57,8 @@ export class BugFolderLedger implements RunLedger {
   private readonly queue: ShrinkQueue | undefined;
   /** Runs that are deleted at the end, unless the record names them then. */
   private readonly stored = new Set<string>();
+  /** The occurrences that no entry explained when they were found, each with its whole run as a schedule. */
+  private readonly unshrunk: Occurrence[];
 
   constructor(
     private readonly inner: RunLedger,
@@ -66,7 +68,8 @@ export class BugFolderLedger implements RunLedger {
   ) {
     const earlier = record.bugs;
     const wasEntered = earlier?.nights.some(({ at }) => at === earlier.at);
-    const folder = wasEntered ? given : withoutEarlyEntries(given, earlier ?? {});
+    const entered = earlier?.entered && !wasEntered ? replaceableEntries(given, earlier) : undefined;
+    const folder = withoutEarlyEntries(given, { entered });
     this.folder = folder;
     this.state = {
       folder: folder.path,
@@ -74,7 +77,7 @@ export class BugFolderLedger implements RunLedger {
       commit: currentCommit(),
       replays: wasEntered ? [] : (earlier?.replays.filter(({ conclusion }) => conclusion === 'occurs') ?? []),
       occurrences: wasEntered ? [] : (earlier?.occurrences ?? []),
-      ...(!wasEntered && { unshrunk: earlier?.unshrunk, entered: earlier?.entered }),
+      ...(!wasEntered && { unshrunk: earlier?.unshrunk, entered }),
       news: [],
       unexplained: [],
       missing: folder.missing ? [...folder.missing] : earlier?.missing,
@@ -83,6 +86,7 @@ export class BugFolderLedger implements RunLedger {
       ...((wasEntered ? earlier?.verdict === 'invalid' : earlier?.wasInvalid) && { wasInvalid: true }),
       verdict: 'unknown',
     };
+    this.unshrunk = [...(this.state.unshrunk ?? [])];
     record.bugs = this.state;
     const examining = { ...environment, perform: this.perform, onStored: (runId: string) => this.stored.add(runId) };
     if (record.profile !== BUG_REPLAY_PROFILE)
@@ -127,17 +131,21 @@ export class BugFolderLedger implements RunLedger {
     return { ...this.inner.prepare(request), samples: this.samples() };
   }
 
-  keep(found: UnshrunkRun): void {
-    const { state, folder } = this;
-    const { unshrunk = [] } = state;
-    const { occurrence } = found;
-    if (!this.queue || unshrunk.length >= MOST_UNSHRUNK || unshrunk.some(({ key }) => key === occurrence.key)) return;
-    const { schedule, options } = asUnshrunk(found, this.record);
-    const all = [...unshrunk, { ...occurrence, examined: { schedule, options } }];
-    const needed = withUnshrunk(folder.bugs, { ...state, unshrunk: all });
-    if (!needed.some(({ examined }) => examined?.schedule === schedule)) return;
-    state.unshrunk = all;
+  keep(found: readonly UnshrunkRun[]): boolean {
+    const { state, folder, unshrunk, record } = this;
+    const before = unshrunk.length;
+    for (const each of this.queue ? found : []) {
+      if (unshrunk.some(({ key }) => key === each.occurrence.key)) continue;
+      const { schedule, options } = asUnshrunk(each, record);
+      const kept = { ...each.occurrence, examined: { schedule, options } };
+      const needed = withUnshrunk(folder.bugs, { ...state, unshrunk: [...unshrunk, kept] });
+      if (needed.some(({ examined }) => examined?.schedule === schedule)) unshrunk.push(kept);
+    }
+    if (unshrunk.length === before) return false;
+    // A shard has only its record to bring them to `merge`.
+    state.unshrunk = unshrunk.slice(0, record.shard ? undefined : MOST_UNSHRUNK);
     this.enterEarly();
+    return record.shard !== undefined;
   }
 
   count(run: RunSummary, isReplaced?: boolean): void {
@@ -154,8 +162,12 @@ export class BugFolderLedger implements RunLedger {
   async settle(): Promise<void> {
     const { store } = this.environment;
     await this.queue?.shrinkAll();
-    // Shrinking needs a stored run, and may fail.
-    this.state.occurrences = withUnshrunk(this.folder.bugs, this.state);
+    // Shrinking needs a stored run, and may fail. What follows a violation is mostly its consequence, so if that has a
+    // stored run, the backlog has decided whether it gets an entry.
+    const isDecided = ({ isLater, failure }: Occurrence) =>
+      isLater && this.state.occurrences.some((each) => each.runId && sameFailure(each.failure, failure));
+    const unshrunk = this.unshrunk.splice(0).filter((each) => !isDecided(each));
+    this.state.occurrences = withUnshrunk(this.folder.bugs, { ...this.state, unshrunk });
     this.state.unshrunk = undefined;
     this.enterEarly();
     // Campaigns enter their nights in the order in which they end.
@@ -171,7 +183,7 @@ export class BugFolderLedger implements RunLedger {
   private enterEarly(): void {
     if (!this.queue || this.record.shard || this.record.search?.change) return;
     try {
-      writeEarlyEntries(this.folder, this.state);
+      writeEarlyEntries(this.folder, this.state, this.unshrunk);
     } catch (error) {
       // The end of the night writes the folder again, and reports what prevents that.
       if (!(error instanceof AssayError)) throw error;
@@ -238,9 +250,11 @@ export class BugFolderLedger implements RunLedger {
         key: `${each.key} ${schedule.file}`,
         tryOf: schedule.file,
       });
-      for (const { occurrences = [], runId, unshrunk } of invalid) {
+      for (const { occurrences = [], runId, unshrunk = [] } of invalid) {
         this.add(occurrences.filter((each) => shrinksAgain || !isOwn(each)).map(ofTry), runId);
-        if (unshrunk && !isOwn(unshrunk.occurrence)) this.keep({ ...unshrunk, occurrence: ofTry(unshrunk.occurrence) });
+        // The next night plays this schedule again, and so meets what follows its first violation.
+        const others = unshrunk.filter(({ occurrence }) => !occurrence.isLater && !isOwn(occurrence));
+        this.keep(others.map((each) => ({ ...each, occurrence: ofTry(each.occurrence) })));
       }
     };
     return { replay, conclude };

@@ -8,8 +8,11 @@ export interface RunLedger {
   begin?(): Promise<boolean>;
   /** Adjusts a request according to the results so far. */
   prepare(request: RunRequest): RunRequest;
-  /** Saves a violation as soon as it is found, before its run is stored or counted. It may come twice. */
-  keep?(found: UnshrunkRun): void;
+  /**
+   * Saves a run's violations as soon as they are found, before the run is stored or counted. They may come twice.
+   * Returns whether the record must be written to save them.
+   */
+  keep?(found: readonly UnshrunkRun[]): boolean;
   /** @param isReplaced whether the next run of its turn `replaces` it */
   count(run: RunSummary, isReplaced?: boolean): void;
   /** Number of the runs so far. */
