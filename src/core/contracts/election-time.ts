@@ -12,6 +12,10 @@ export function declaredElectionMs(
   return system.steadiness?.(options, nodes)?.electionMs ?? system.electionMs?.(options);
 }
 
+export function isSlowElection(electionMs = 0): boolean {
+  return electionMs > USUAL_MS;
+}
+
 /** A fixed wait that may include an election, lengthened for a system whose elections are slower than usual. */
 export function stretchedMs(waitMs: number, electionMs = 0): number {
   return Math.round(waitMs * Math.max(1, electionMs / USUAL_MS));

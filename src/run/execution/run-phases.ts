@@ -1,5 +1,6 @@
 import type { Cluster } from '../../backends/cluster.js';
 import { hasEnoughUnderFaults } from '../../checkers/evidence/evidence.js';
+import { declaredElectionMs, isSlowElection } from '../../core/contracts/election-time.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -17,9 +18,6 @@ import { maySkipDraws } from './features/fault-load.js';
 import { addLoadFeatures, type EarlyFeatures } from './features/features.js';
 
 const POLL_US = usFromMs(50);
-
-/** A recovery that takes longer has included a slow election. */
-const SLOW_RECOVERY_US = usFromMs(2000);
 
 /** By this long after the service has resumed, the polls have shown any new leader. */
 const LEADER_SEEN_US = usFromMs(1000);
@@ -107,8 +105,9 @@ export class RunPhases implements PhaseDriver {
     const hasRecovered = recovery.isDone;
     if (isStuck && !hasRecovered) return run.cutOff.end('standstill');
     // A slow election may take the rest of the load, whose operations were to show what has survived the outage.
-    const wasSlow = hasRecovered && !isStuck && clock.nowUs() > period.fromUs + SLOW_RECOVERY_US;
-    const goesOn = wasSlow && !schedule && !plan.options.lean && run.counts.hadOutage;
+    // A schedule does the same, or it would not repeat its run.
+    const isSlow = isSlowElection(declaredElectionMs(plan.system, plan.systemOptions, plan.options.nodes));
+    const goesOn = isSlow && hasRecovered && !isStuck && !plan.options.lean && run.counts.hadOutage;
     const polledUs = clock.nowUs() + LEADER_SEEN_US;
     while (goesOn && !hasEnoughUnderFaults(run.counts, clock.nowUs() < polledUs) && clock.nowUs() < recoveryDeadlineUs)
       await sleep(clock, POLL_US);
