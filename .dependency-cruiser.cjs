@@ -262,7 +262,8 @@ module.exports = {
         path: '^(src|workloads|nemeses)/',
         pathNot: '^src/results/report/app/|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
       },
-      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false },
+      // The build puts smol-toml into a chunk.
+      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false, pathNot: '/smol-toml/' },
     },
   ],
   options: {

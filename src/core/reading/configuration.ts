@@ -1,5 +1,5 @@
 import type * as Jsonc from 'jsonc-parser';
-import type * as Toml from 'smol-toml';
+import * as toml from 'smol-toml';
 import type * as Yaml from 'yaml';
 import { tryOrUndefined } from '../kernel/thrown.js';
 import { loadPackage } from '../modules/load-package.js';
@@ -39,7 +39,7 @@ function parseYaml(text: string): unknown {
 }
 
 function parseToml(text: string): unknown {
-  return loadPackage<typeof Toml>('smol-toml').parse(text, { integersAsBigInt: true });
+  return toml.parse(text, { integersAsBigInt: true });
 }
 
 function parseJson(text: string): unknown {
