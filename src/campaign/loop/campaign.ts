@@ -389,7 +389,7 @@ class Loop {
   }
 
   private tell({ failures, headline, steps, unshrunk }: EarlyViolation, request: RunRequest): void {
-    if (unshrunk && this.ledger.keep?.(unshrunk)) this.tryToWrite('json');
+    if (unshrunk) this.ledger.keep?.(unshrunk, () => this.tryToWrite('json'));
     if (this.record.search) this.environment.onFound?.({ failures, headline, steps }, request);
   }
 
@@ -450,11 +450,13 @@ class Loop {
     while (!holds()) await Promise.race(pollMs === undefined ? this.running : [...this.running, delay(pollMs)]);
   }
 
-  private tryToWrite(files: 'all' | 'json'): void {
+  private tryToWrite(files: 'all' | 'json'): boolean {
     try {
       this.write(files);
+      return true;
     } catch {
       // The last write reports a full disk.
+      return false;
     }
   }
 

@@ -131,7 +131,7 @@ export class BugFolderLedger implements RunLedger {
     return { ...this.inner.prepare(request), samples: this.samples() };
   }
 
-  keep(found: readonly UnshrunkRun[]): boolean {
+  keep(found: readonly UnshrunkRun[], saveRecord?: () => boolean): void {
     const { state, folder, unshrunk, record } = this;
     const before = unshrunk.length;
     for (const each of this.queue ? found : []) {
@@ -141,11 +141,11 @@ export class BugFolderLedger implements RunLedger {
       const needed = withUnshrunk(folder.bugs, { ...state, unshrunk: [...unshrunk, kept] });
       if (needed.some(({ examined }) => examined?.schedule === schedule)) unshrunk.push(kept);
     }
-    if (unshrunk.length === before) return false;
+    if (unshrunk.length === before) return;
     // A shard has only its record to bring them to `merge`.
     state.unshrunk = unshrunk.slice(0, record.shard ? undefined : MOST_UNSHRUNK);
-    this.enterEarly();
-    return record.shard !== undefined;
+    // Only `merge` writes the folder for shards, unless a shard's results disk is full.
+    if (!record.shard || saveRecord?.() === false) this.enterEarly();
   }
 
   count(run: RunSummary, isReplaced?: boolean): void {
@@ -169,7 +169,7 @@ export class BugFolderLedger implements RunLedger {
     const unshrunk = this.unshrunk.splice(0).filter((each) => !isDecided(each));
     this.state.occurrences = withUnshrunk(this.folder.bugs, { ...this.state, unshrunk });
     this.state.unshrunk = undefined;
-    this.enterEarly();
+    if (!this.record.shard) this.enterEarly();
     // Campaigns enter their nights in the order in which they end.
     this.state.at = new Date().toISOString();
     this.update();
@@ -179,9 +179,9 @@ export class BugFolderLedger implements RunLedger {
     this.stored.clear();
   }
 
-  /** Only `merge` writes the folder for shards, and the hunt of a change only reads it. */
+  /** The hunt of a change only reads the folder. */
   private enterEarly(): void {
-    if (!this.queue || this.record.shard || this.record.search?.change) return;
+    if (!this.queue || this.record.search?.change) return;
     try {
       writeEarlyEntries(this.folder, this.state, this.unshrunk);
     } catch (error) {

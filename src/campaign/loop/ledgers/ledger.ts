@@ -10,9 +10,10 @@ export interface RunLedger {
   prepare(request: RunRequest): RunRequest;
   /**
    * Saves a run's violations as soon as they are found, before the run is stored or counted. They may come twice.
-   * Returns whether the record must be written to save them.
+   *
+   * @param saveRecord writes the campaign's record, and returns whether that has worked
    */
-  keep?(found: readonly UnshrunkRun[]): boolean;
+  keep?(found: readonly UnshrunkRun[], saveRecord: () => boolean): void;
   /** @param isReplaced whether the next run of its turn `replaces` it */
   count(run: RunSummary, isReplaced?: boolean): void;
   /** Number of the runs so far. */

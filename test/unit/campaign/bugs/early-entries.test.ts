@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { mergeBugStates } from '../../../../src/campaign/bugs/record-night.js';
 import { BugFolderLedger } from '../../../../src/campaign/loop/ledgers/bug-ledger.js';
 import { RunPool } from '../../../../src/campaign/runs/pool/run-pool.js';
@@ -60,9 +60,19 @@ it('bugs for which the record has no room outlast a kill and a resumption', asyn
 
 it('a shard has its record written with all of them, for the merge', async () => {
   const [path, record] = [temporaryFolder(), campaignWith({ system: 'raft', shard: { index: 1, of: 2 } })];
-  expect((await nightOf(record, path)).keep(found(10))).toBe(true);
+  const saveRecord = vi.fn(() => true);
+  (await nightOf(record, path)).keep(found(10), saveRecord);
+  expect(saveRecord).toHaveBeenCalledOnce();
   expect(await namesIn(path)).toEqual([]);
   expect((await mergeBugStates([record], path))?.occurrences.filter(({ examined }) => examined)).toHaveLength(10);
+});
+
+it('a shard that cannot write its record enters them into the folder', async () => {
+  const [path, record] = [temporaryFolder(), campaignWith({ system: 'raft', shard: { index: 1, of: 2 } })];
+  const night = await nightOf(record, path);
+  night.keep(found(2), () => false);
+  await night.settle();
+  expect(await namesIn(path)).toHaveLength(2);
 });
 
 it('a run tells each of its new failures once', () => {
