@@ -185,8 +185,7 @@ async function performOnce(
     onRestartTime: stopwatch.countRestart,
     catalogue,
     needsOnlyVerdict,
-    // A certificate or a proof rests on each of these runs, and repeats one that has tested too little.
-    mustStrikeLeader: keeps === 'always',
+    mustStrikeLeader: request.mustStrikeLeader === true,
     dropReplayableTrace: true,
     repeating,
   };

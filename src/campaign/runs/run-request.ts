@@ -28,6 +28,8 @@ export interface RunRequest {
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly StoredFailure[] };
+  /** Whether faults that all miss the leader are too little evidence, as for a certificate. Default: they give a warning. */
+  readonly mustStrikeLeader?: boolean;
   /**
    * With `--bugs`, a search also stores a run for an occurrence whose key is not among the `stored`, as long as it wants
    * such ones. `needs` are those of the open bugs.

@@ -51,7 +51,7 @@ export class LeaderChangeCounter {
  */
 export function strikesLeader(fault: Fault, leader: NodeId, quorum: number): boolean {
   if (fault.kind === 'transfer-leadership') return true;
-  if (fault.kind === 'cut')
-    return (['from', 'to'] as const).some((end) => fault.links.filter((link) => link[end] === leader).length >= quorum);
+  // A leader that hears nobody may go on sending heartbeats, and so stay in office.
+  if (fault.kind === 'cut') return fault.links.filter(({ from }) => from === leader).length >= quorum;
   return hasTrait(fault.kind, 'takes-away') && nodesOf(fault).includes(leader);
 }

@@ -111,7 +111,7 @@ export function failureOf({ error, value }: HistoryRecord): string {
 }
 
 const OTHER_VALUE =
-  /^\W*mismatch\W*$|(cas|value|compare).?mismatch|precondition.?failed|compar\w*.?failed|unexpected.?value/i;
+  /^\W*mismatch\b|(cas|value|compare).?mismatch|precondition.?failed|compar\w*.?failed|unexpected.?value/i;
 const NO_SUCH_KEY = /key.?(not.?found|does.?not.?exist)|no.?such.?key|^\W*(404\W*)?not.?found\W*$/i;
 
 /**

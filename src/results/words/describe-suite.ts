@@ -29,13 +29,14 @@ export function describeCases({ cases, obstacle, noMessages, electionsByLot }: S
   return `${parts.join(', ')}.${electionsByLot ? ` Elections by lot: ${grouped(electionsByLot)}.` : ''}`;
 }
 
-/** A warning for each case in which a node broke the rule without harm. */
+/** A warning for each case in which a node broke the rule without harm, or after which the cluster did not recover in time. */
 export function describeDepartures(suite: SuiteState | undefined): string[] {
   return listedCases(suite)
-    .filter(({ result }) => result === 'departed')
-    .map(
-      (row) => `warning: a node departed from the rule of the case ${row.name} (${describeCaseEnd(row)}). ${row.rule}`,
-    );
+    .filter(({ result, departure }) => result === 'departed' || (result === 'not-reached' && departure))
+    .map((row) => {
+      const what = row.result === 'departed' ? 'a node departed from the rule of' : 'a witness objected in';
+      return `warning: ${what} the case ${row.name} (${describeCaseEnd(row)}). ${row.rule}`;
+    });
 }
 
 /** What there is to say beside the result: the step at which the case ended, and why. Empty if nothing. */

@@ -247,6 +247,14 @@ describe('a run of cases', () => {
       },
     );
 
+    it('warns of a cluster that did not recover, and lets no second try undo that', async () => {
+      const [suite, step] = [await suiteFor({}), 'the cluster recovers'];
+      const stuck = { name, result: 'not-reached', step, departure: step, elections: 1 } as const;
+      suite.learn([FIRST], { verdict: 'valid', cases: [stuck] });
+      expect(suite.open()).not.toContain(FIRST);
+      expect(describeDepartures(suite.state)).toEqual([expect.stringContaining(`objected in the case ${name}`)]);
+    });
+
     it("makes a hunt play that case alone, warn, and withhold its ticks, whatever another shard's result", async () => {
       const departing: Change = (names) => ({
         cases: names.map((each) => (each === name ? departed : { name: each, result: 'passed', elections: 2 })),

@@ -42,7 +42,7 @@ export function stepFor(place: SystemOnBackend, run: PlannedRun): RequiredRun {
     checkBudgetMs: given.checkBudgetMs,
     seed: seedOf(`${title} #${repetition}`, given),
   };
-  return { title, repetition, options, keeps: 'always', ...(alone && { alone }) };
+  return { title, repetition, options, keeps: 'always', mustStrikeLeader: true, ...(alone && { alone }) };
 }
 
 /** A run's seed depends only on its title and the campaign's seed, so that adding a workload or nemesis changes no other run. */

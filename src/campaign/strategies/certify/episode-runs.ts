@@ -79,7 +79,7 @@ export class EpisodeRuns {
     return this.gap(title, {
       async request() {
         const { options } = await new RunFolder(join(store.path, runId)).readRecord();
-        return { title, options, judgesService, keeps: 'always', endsEarly: true };
+        return { title, options, judgesService, keeps: 'always', mustStrikeLeader: true, endsEarly: true };
       },
     });
   }
@@ -173,7 +173,14 @@ export class EpisodeRuns {
         const proposed = (await turn.propose()) as RunRequest;
         const { options, judgesService } = asChosen(proposed.options, this.drawer);
         running.set(title, episodesOf(options));
-        return { ...proposed, title, options, keeps: 'always', ...(!judgesService && { judgesService }) };
+        return {
+          ...proposed,
+          title,
+          options,
+          keeps: 'always',
+          mustStrikeLeader: true,
+          ...(!judgesService && { judgesService }),
+        };
       }),
       leaveOut: () => {
         running.delete(title);

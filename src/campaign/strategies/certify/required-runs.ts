@@ -84,7 +84,7 @@ export function addedRuns(
   return Array.from({ length: MOST_FOR_EVIDENCE }, (_, repetition) => {
     const title = `${like.workload} × ${pluginArgument(best.name, best.options)} (${backend}, added run ${repetition + 1})`;
     const options: RunOptions = { ...like, ...faults, seed: hash32(title, like.seed) };
-    return { title, repetition, options, keeps: 'always', alone: true };
+    return { title, repetition, options, keeps: 'always', mustStrikeLeader: true, alone: true };
   });
 }
 

@@ -80,8 +80,9 @@ it('no leader change is demanded of faults that strike only followers', async ()
       summary: expect.stringContaining('Not tested: a leader change (no fault struck the leader).'),
     });
   expect((await underN2(cut('n2', 'n1', 'n3'))).verdict).toBe('unknown');
+  // Its heartbeats still arrive.
   const links = ['n1', 'n3'].map((from) => ({ from, to: 'n2' }));
-  expect((await underN2({ ...cut('n1'), fault: { kind: 'cut', links } } as RunEvent)).verdict).toBe('unknown');
+  expect((await underN2({ ...cut('n1'), fault: { kind: 'cut', links } } as RunEvent)).verdict).toBe('valid');
 });
 
 it('the verdict explains that a status without terms hides a re-election', async () => {

@@ -139,9 +139,13 @@ describe('an option with the name of a flag of the command', () => {
 
   it("is the system's", () => {
     const command = certify(
-      '--budget x mine --shard=x --resume x --sign-key x --profile x --version x --added-later x',
+      '--budget x mine --shard=x --resume x --sign-key x.pem --profile x --version x --added-later x',
     );
-    expect(givenSystemOptions(command, mine)).toEqual(Object.fromEntries(names.map((name) => [name, 'x'])));
+    expect(givenSystemOptions(command, mine)).toEqual({
+      ...Object.fromEntries(names.map((name) => [name, 'x'])),
+      // Any other value than a key's path would be a secret.
+      signKey: 'x.pem',
+    });
     expect(names.flatMap((name) => command.getOptionValue(name) ?? [])).toEqual(['quick']);
   });
 

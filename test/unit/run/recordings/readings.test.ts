@@ -68,12 +68,14 @@ describe('a history that allows two readings', () => {
       '--nil-read',
       ...NIL,
     ],
-    ...['mismatch', 'value mismatch'].map((error): [string, string, string, Options, Options] => [
-      `the error "${error}"`,
-      json(write(1), failedCas([1, 2], { error })),
-      '--failed-cas',
-      ...CAS,
-    ]),
+    ...['mismatch', 'value mismatch', 'mismatch: expected 1, found 3'].map(
+      (error): [string, string, string, Options, Options] => [
+        `the error "${error}"`,
+        json(write(1), failedCas([1, 2], { error })),
+        '--failed-cas',
+        ...CAS,
+      ],
+    ),
     [
       'a read that fails for a missing key',
       json(write(1), read(1), operation('read', {}, { type: 'fail', error: 'key-does-not-exist' })),

@@ -29,11 +29,11 @@ describe('the rules of all quorum protocols', () => {
   });
 
   describe.each(Object.keys(DESIGNS))('with the design %s', (design) => {
-    const features = [design];
+    const [features, log] = [[design], design === 'promises-in-parts' ? 2 : 1];
 
     it('hold in every state of two nodes with two campaigns', () => {
       const restarts = Number(design === 'recovery');
-      expect(explore(quorum.specification({ nodes: 2, terms: 2, log: 1, restarts, features })).verdict).toBe('valid');
+      expect(explore(quorum.specification({ nodes: 2, terms: 2, log, restarts, features })).verdict).toBe('valid');
     });
 
     it('hold in long behaviours of four nodes, which take every step', () => {
