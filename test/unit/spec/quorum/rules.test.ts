@@ -47,15 +47,17 @@ describe('the rules of all quorum protocols', () => {
   });
 
   // Promises in parts need two slots, with which three nodes have too many states.
-  nightly(it).each([
-    ['accepts-without-promise', {}],
-    ['flexible-quorums', {}],
-    ['commits-in-promises', {}],
-    ['broadcast-acceptances', { terms: 1 }],
-    ['hand-over', { terms: 1 }],
-    ['recovery', { terms: 1, restarts: 1 }],
-    ['reconfiguration', { terms: 1 }],
-  ])('hold in every state of three nodes with the design %s', (design, bounds) => {
+  nightly(
+    it.each([
+      ['accepts-without-promise', {}],
+      ['flexible-quorums', {}],
+      ['commits-in-promises', {}],
+      ['broadcast-acceptances', { terms: 1 }],
+      ['hand-over', { terms: 1 }],
+      ['recovery', { terms: 1, restarts: 1 }],
+      ['reconfiguration', { terms: 1 }],
+    ]),
+  )('hold in every state of three nodes with the design %s', (design, bounds) => {
     expect(explore(quorum.specification({ ...quorum.defaults, ...bounds, features: [design] })).verdict).toBe('valid');
   });
 
