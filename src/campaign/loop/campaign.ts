@@ -210,7 +210,7 @@ class Loop {
     const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
     const peek: PreviewRun = (request, onProgress = () => {}) => this.onPool(request, { onProgress });
-    if (this.ledger.begin) this.hasViolation = await this.ledger.begin();
+    if (this.ledger.begin) this.hasViolation = await this.ledger.begin(() => this.tryToWrite('json'));
     if (this.unwritten.length > 0) this.write();
     for await (const turn of strategy.turns(peek)) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.

@@ -58,7 +58,7 @@ export function joinSuites(shards: readonly (SuiteState | undefined)[]): SuiteSt
   const [first] = all;
   if (!first) return undefined;
   const rankOf = (row: CaseRow): number =>
-    CASE_OUTCOMES.indexOf(row.result) + (hasViolation(row) ? 0 : CASE_OUTCOMES.length);
+    CASE_OUTCOMES.indexOf(row.result) + (hasViolation(row) || row.departure ? 0 : CASE_OUTCOMES.length);
   const rows = all.flatMap(({ cases }) => cases).sort((left, right) => rankOf(left) - rankOf(right));
   return {
     cases: first.cases.map((row) => rows.find(({ name }) => name === row.name) ?? row),

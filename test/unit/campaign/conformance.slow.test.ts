@@ -252,7 +252,11 @@ describe('a run of cases', () => {
       const stuck = { name, result: 'not-reached', step, departure: step, elections: 1 } as const;
       suite.learn([FIRST], { verdict: 'valid', cases: [stuck] });
       expect(suite.open()).not.toContain(FIRST);
-      expect(describeDepartures(suite.state)).toEqual([expect.stringContaining(`objected in the case ${name}`)]);
+      const other = await suiteFor({});
+      other.learn([FIRST], { verdict: 'valid', cases: [{ name, result: 'passed', elections: 1 }] });
+      expect(describeDepartures(joinSuites([other.state, suite.state]))).toEqual([
+        expect.stringContaining(`objected in the case ${name}`),
+      ]);
     });
 
     it("makes a hunt play that case alone, warn, and withhold its ticks, whatever another shard's result", async () => {

@@ -99,7 +99,7 @@ export class BugFolderLedger implements RunLedger {
   }
 
   /** Plays each schedule once, and then shares the time that is left among their other timings. */
-  async begin(): Promise<boolean> {
+  async begin(saveRecord: () => boolean): Promise<boolean> {
     const { budget, onPlan } = this.environment;
     const fromMs = budget.spentMs();
     const endMs = fromMs + (Number.isFinite(budget.limitMs) ? REPLAY_SHARE * budget.limitMs : MOST_REPLAY_MS);
@@ -120,7 +120,7 @@ export class BugFolderLedger implements RunLedger {
       // Most need only a few tries, so one may take more than an equal share.
       untilMs = budget.spentMs() + (endMs - budget.spentMs()) * (index < replays.length - 1 ? 2 / 3 : 1);
       if (!isAnswered()) await replay.withOtherTimings();
-      conclude();
+      conclude(saveRecord);
     }
     addTime(this.record, { repeats: budget.spentMs() - fromMs });
     this.update();
@@ -131,7 +131,7 @@ export class BugFolderLedger implements RunLedger {
     return { ...this.inner.prepare(request), samples: this.samples() };
   }
 
-  keep(found: readonly UnshrunkRun[], saveRecord?: () => boolean): void {
+  keep(found: readonly UnshrunkRun[], saveRecord: () => boolean): void {
     const { state, folder, unshrunk, record } = this;
     const before = unshrunk.length;
     for (const each of this.queue ? found : []) {
@@ -145,7 +145,7 @@ export class BugFolderLedger implements RunLedger {
     // A shard has only its record to bring them to `merge`.
     state.unshrunk = unshrunk.slice(0, record.shard ? undefined : MOST_UNSHRUNK);
     // Only `merge` writes the folder for shards, unless a shard's results disk is full.
-    if (!record.shard || saveRecord?.() === false) this.enterEarly();
+    if (!record.shard || !saveRecord()) this.enterEarly();
   }
 
   count(run: RunSummary, isReplaced?: boolean): void {
@@ -240,7 +240,7 @@ export class BugFolderLedger implements RunLedger {
       },
     });
     /** Any other violation in a try counts as one of the campaign's runs would. */
-    const conclude = (): void => {
+    const conclude = (saveRecord: () => boolean): void => {
       const { conclusion, renamed = [] } = replay.result;
       const isOwn = ({ failure }: Occurrence) =>
         conclusion === 'occurs' && [symptomsOf(bug), renamed].flat().some((own) => matches(own, failure, 'no-worse'));
@@ -254,7 +254,10 @@ export class BugFolderLedger implements RunLedger {
         this.add(occurrences.filter((each) => shrinksAgain || !isOwn(each)).map(ofTry), runId);
         // The next night plays this schedule again, and so meets what follows its first violation.
         const others = unshrunk.filter(({ occurrence }) => !occurrence.isLater && !isOwn(occurrence));
-        this.keep(others.map((each) => ({ ...each, occurrence: ofTry(each.occurrence) })));
+        this.keep(
+          others.map((each) => ({ ...each, occurrence: ofTry(each.occurrence) })),
+          saveRecord,
+        );
       }
     };
     return { replay, conclude };

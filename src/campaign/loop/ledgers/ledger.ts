@@ -5,7 +5,7 @@ import type { UnshrunkRun } from '../../runs/unshrunk-run.js';
 /** Enters every run in the campaign's record, whatever the strategy does with it. */
 export interface RunLedger {
   /** Does what comes before the first run. Returns whether that has found a violation. */
-  begin?(): Promise<boolean>;
+  begin?(saveRecord: () => boolean): Promise<boolean>;
   /** Adjusts a request according to the results so far. */
   prepare(request: RunRequest): RunRequest;
   /**

@@ -40,7 +40,7 @@ const namesIn = async (path: string) => (await readBugFolder(path)).bugs.map(({ 
 
 it('a resumed night leaves a bug that a later night has listed', async () => {
   const [path, record] = [temporaryFolder(), campaignWith({ system: 'raft' })];
-  (await nightOf(record, path)).keep(found(1));
+  (await nightOf(record, path)).keep(found(1), () => true);
   const [name = ''] = await namesIn(path);
   const counts = { number: 1, runs: 1, operations: 1, episodes: 0 };
   const later = { ...counts, at: '2', campaign: '2', verdict: 'invalid', states: { [name]: 'open' } } as const;
@@ -51,7 +51,7 @@ it('a resumed night leaves a bug that a later night has listed', async () => {
 
 it('bugs for which the record has no room outlast a kill and a resumption', async () => {
   const [path, record] = [temporaryFolder(), campaignWith({ system: 'raft' })];
-  (await nightOf(record, path)).keep(found(10));
+  (await nightOf(record, path)).keep(found(10), () => true);
   const names = await namesIn(path);
   expect([names.length, record.bugs?.unshrunk?.length]).toEqual([10, 8]);
   await (await nightOf(record, path)).settle();
