@@ -153,8 +153,7 @@ async function hasSameEvents(
 ): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
   const limits = { repeats: record.cutOff, checkBudgetFactor: verdict === 'unknown' ? 1 : LONGER_CHECK };
-  // A required run may be unknown only because its faults missed the leader.
-  const mustStrikeLeader = verdict === 'unknown';
+  const { mustStrikeLeader = false } = record;
   const environment = { catalogue, signal, limits, mustStrikeLeader, hashed: true, onProgress: () => {} };
   const again = await executeRun(record.options, environment);
   if (again.streamHash === events && again.verdict === verdict) return true;

@@ -176,8 +176,7 @@ async function replayOnce(
   const watch = failure && new TryWatch(options, failure);
   const wasDecided = loaded.kind === 'run' ? loaded.earlier.verdict !== 'unknown' : failure !== undefined;
   const limits = { repeats, checkBudgetFactor: wasDecided ? LONGER_CHECK : 1 };
-  // A certificate's run may be unknown only because its faults missed the leader.
-  const mustStrikeLeader = loaded.kind === 'run' && !wasDecided && loaded.earlier.campaign !== undefined;
+  const mustStrikeLeader = loaded.kind === 'run' && loaded.earlier.mustStrikeLeader === true;
   const environment = { catalogue, store, limits, mustStrikeLeader };
   const again = await runAndPrint(options, { ...environment, ...watch?.listeners }, session);
   await compareReplay(loaded, again, store.open(again.id), session);

@@ -1,5 +1,5 @@
 // The violations of a campaign, as its last screen tells them: stored bugs, failures of a search, or causes of failed runs.
-import { readFileSync } from 'node:fs';
+
 import { join } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { count, grouped } from '../../core/kernel/count.js';
@@ -9,8 +9,7 @@ import { hangingIndent } from '../../results/report/wrap.js';
 import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
 import type { BugsState } from '../../results/store/bugs.js';
 import type { CampaignRecord, FoundFailure } from '../../results/store/campaign-record.js';
-import { RUN_RECORD_FILE } from '../../results/store/results.js';
-import { runRecordSchema } from '../../results/store/run-record.js';
+import { readRun } from '../../results/store/results.js';
 import { checkerStoryOf } from '../../results/story/checker-story.js';
 import { causesOf, type RunsWithCause } from '../../results/verdict/causes.js';
 import { mainFindingOf, nameInSentence, nameOf } from '../../results/verdict/failure.js';
@@ -131,7 +130,7 @@ function storedStoryOf(
   folder: string,
 ): { story: readonly string[]; title: string; anomalies: Finding['anomaly'][] } | undefined {
   try {
-    const run = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, RUN_RECORD_FILE), 'utf8')));
+    const run = readRun(folder);
     const finding = mainFindingOf(run);
     return (
       finding && {

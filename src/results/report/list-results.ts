@@ -8,7 +8,8 @@ import { statOf } from '../../core/reading/files.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
 import { parseRecord } from '../store/parse-record.js';
 import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
-import { type RunRecord, runRecordSchema } from '../store/run-record.js';
+import type { RunRecord } from '../store/run-record.js';
+import { storedRunSchema } from '../store/upgrade/run.js';
 import { verdictForCi } from '../verdict/known.js';
 
 /** Hunts and explorations of older versions have only these files, and no page. */
@@ -116,7 +117,7 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
 function runWithoutCoverage(path: string): RunRecord | undefined {
   return tryOrUndefined(() => {
     const record = parseRecord(readFileSync(join(path, RUN_RECORD_FILE), 'utf8')) as RunRecord;
-    return runRecordSchema.parse({ ...record, checks: record.checks.map(({ coverage: _, ...check }) => check) });
+    return storedRunSchema.parse({ ...record, checks: record.checks.map(({ coverage: _, ...check }) => check) });
   });
 }
 

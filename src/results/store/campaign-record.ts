@@ -9,7 +9,6 @@ import { fileOperationsSchema } from './file-operations.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownFailuresStateSchema } from './known-failures.js';
 import { failureOccurrenceSchema } from './occurrences.js';
-import { withCaveat } from './older-checks.js';
 import { propertyCountSchema } from './properties.js';
 import {
   checkResultSchema,
@@ -32,6 +31,7 @@ import {
 import { suiteSchema } from './suite.js';
 import { testedBuildSchema, testedOptionsSchema } from './tested.js';
 import { signTalliesSchema, unusualSchema } from './unusual.js';
+import { withCaveat } from './upgrade/checks.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */

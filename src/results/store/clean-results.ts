@@ -120,7 +120,7 @@ function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   const record = RECORDS.map(read).find((found) => found !== undefined);
   // Require the record's id to match the folder's name. This excludes foreign files with the same name, and copies that
   // the user has renamed.
-  if (record?.format !== 1 || record.id !== id) return undefined;
+  if (typeof record?.format !== 'number' || record.id !== id) return undefined;
   return {
     id,
     ...measure(folder),

@@ -12,15 +12,15 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { WriteBuffer } from '../../core/kernel/write-buffer.js';
 import { isFile, makeFolder } from '../../core/reading/files.js';
 import { COMPRESSED_SUFFIX, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
-import { parseRecord } from './parse-record.js';
-import { type RunRecord, runRecordSchema } from './run-record.js';
+import { readRecordFile } from './parse-record.js';
+import type { RunRecord } from './run-record.js';
+import { storedRunSchema } from './upgrade/run.js';
 
 export { HISTORY_FILE, RUN_RECORD_FILE, TRACE_FILE } from '../../core/reading/recorded-file.js';
 
@@ -81,19 +81,15 @@ export class RunFolder {
 
   /** @throws AssayError `not-found` or `bad-file` */
   async readRecord(): Promise<RunRecord> {
-    const file = this.file(RUN_RECORD_FILE);
-    let text: string;
-    try {
-      text = await readFile(file, 'utf8');
-    } catch (error) {
-      throw new AssayError('not-found', `${this.path} holds no run: ${messageOf(error)}`, LIST_RUNS, { cause: error });
-    }
-    try {
-      return runRecordSchema.parse(parseRecord(text));
-    } catch (error) {
-      throw new AssayError('bad-file', `${file} is not a run record: ${messageOf(error)}`, LIST_RUNS, { cause: error });
-    }
+    return readRun(this.path);
   }
+}
+
+/** Reads the record in a run's folder. @throws AssayError `not-found` or `bad-file` */
+export function readRun(folder: string): RunRecord {
+  const file = join(folder, RUN_RECORD_FILE);
+  if (!isFile(file)) throw new AssayError('not-found', `${folder} holds no run: there is no ${file}`, LIST_RUNS);
+  return readRecordFile(file, storedRunSchema, { kind: 'run', what: 'a run record', wayOut: LIST_RUNS });
 }
 
 const LIST_RUNS = '`assay serve` lists all runs.';

@@ -8,12 +8,12 @@ import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { caseResultSchema } from './cases.js';
 import { fileOperationsSchema } from './file-operations.js';
-import { withCaveat, withLacks } from './older-checks.js';
-import { withoutOlderSwitches } from './older-options.js';
+import { FORMATS } from './formats.js';
 import { judgedPropertySchema } from './properties.js';
 import { scheduleSchema } from './schedule.js';
 import { playedScriptSchema } from './scripts.js';
 import { configurationSchema } from './setup.js';
+import { withoutOlderSwitches } from './upgrade/options.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** With more, programs only start more threads, which still run one at a time. */
@@ -306,13 +306,15 @@ const cutSchema = z.object({
 export type EarlyEnd = z.infer<typeof cutSchema>;
 
 export const runRecordSchema = z.object({
-  format: z.literal(1),
+  format: z.literal(FORMATS.run),
   id: z.string(),
   /** The id of the campaign that made the run. Absent in a shard, and in records of older versions. */
   campaign: z.string().optional(),
   /** Present if a campaign made the run while it shrank another. */
   isShrunk: z.boolean().optional(),
-  options: storedOptionsSchema,
+  /** Present if it counts as too little evidence that all faults missed the leader, as in a certification. */
+  mustStrikeLeader: z.boolean().optional(),
+  options: runOptionsSchema,
   /** The names of those `systemOptions` that have their default values. Titles omit them. Absent in older records. */
   optionsAtDefault: z.array(z.string()).optional(),
   /** The system's words for roles and terms. Absent for the defaults (`LEADER_WORDS`). */
@@ -359,7 +361,7 @@ export const runRecordSchema = z.object({
   story: z.array(z.string()).optional(),
   /** Whether the violation occurred again with the same seed. Only for a run that a campaign tried twice. */
   reproduced: z.boolean().optional(),
-  checks: z.array(checkResultSchema.overwrite(withCaveat).overwrite(withLacks)),
+  checks: z.array(checkResultSchema),
   /** The programs' own assertions. Absent if they have reported none. */
   assertions: assertionTalliesSchema.optional(),
   /** Only for guests. */

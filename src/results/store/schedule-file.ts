@@ -6,10 +6,10 @@ import { textOf } from '../../core/reading/encoding.js';
 import { isFile } from '../../core/reading/files.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
 import { parseEditedJson } from './edited-json.js';
-import { withoutOlderSwitches } from './older-options.js';
 import { RUN_RECORD_FILE } from './results.js';
 import { type RunOptions, runOptionsSchema } from './run-record.js';
 import { type Schedule, scheduleSchema } from './schedule.js';
+import { withoutOlderSwitches } from './upgrade/options.js';
 
 export const SCHEDULE_FILE = 'schedule.json';
 export const STORY_FILE = 'story.txt';

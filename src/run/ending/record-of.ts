@@ -4,6 +4,7 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { hostAccess } from '../../guests/archive/host.js';
+import { FORMATS } from '../../results/store/formats.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictOf } from '../../results/verdict/run-verdict.js';
 import { optionsAtDefault } from '../catalogue/parse-options.js';
@@ -22,9 +23,10 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
   const { id, replay } = folderFields(options, run.plan.system, startedAt, run.folder);
   const counts = countsOf(run);
   const record: RunRecord = {
-    format: 1,
+    format: FORMATS.run,
     id,
     ...run.environment.origin,
+    mustStrikeLeader: run.environment.mustStrikeLeader || undefined,
     options,
     optionsAtDefault: optionsAtDefault(system.options, options.systemOptions, systemOptions),
     words: wordsOf(system, systemOptions),

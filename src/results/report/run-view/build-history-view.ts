@@ -1,6 +1,7 @@
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import type { RunEvent } from '../../../core/history/events.js';
 import { grouped } from '../../../core/kernel/count.js';
+import { FORMATS } from '../../store/formats.js';
 import type { HistorySource, OpenHistory } from '../../store/history-reader.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { buildRunView, type ViewLimits } from './build-run-view.js';
@@ -106,7 +107,7 @@ function bareRecord(verdict: RunRecord['verdict'], checks: Checks, durationUs: n
   const names = { system: '', systemOptions: {}, backend: '', workload: '', workloadOptions: {}, nemeses: [] };
   const limits = { timeLimitMs: 0, recoveryMs: 0, operationTimeoutMs: 0, checkBudgetMs: 0 };
   return {
-    format: 1,
+    format: FORMATS.run,
     id: '',
     options: { ...names, ...limits, nodes: 0, concurrency: 0, rate: 0, seed: 0 },
     startedAt: '',

@@ -16,7 +16,7 @@ function record(id: string, ...kinds: string[]): RunRecord {
   const verdict = kinds.length > 0 ? 'invalid' : 'valid';
   const anomalies = kinds.map((kind, fromUs) => ({ kind, title: kind, story: [], operations: [], fromUs }));
   return {
-    format: 1,
+    format: 2,
     id,
     options: runOptions({ system: 'raft', seed: 1 }),
     startedAt: '2026-11-23T14:00:00.000Z',

@@ -14,7 +14,7 @@ import { checksSection } from '../../../../src/results/report/page/checks-sectio
 import type { RunView } from '../../../../src/results/report/run-view/run-view.js';
 import { renderVerdict } from '../../../../src/results/report/terminal.js';
 import { campaignRecordSchema } from '../../../../src/results/store/campaign-record.js';
-import { runRecordSchema } from '../../../../src/results/store/run-record.js';
+import { storedRunSchema } from '../../../../src/results/store/upgrade/run.js';
 import { verdictSentences } from '../../../../src/results/verdict/findings.js';
 import { checkLabelOf } from '../../../../src/results/verdict/marks.js';
 import { STATUS_ONLY_NOTE } from '../../../../src/results/verdict/status-alone.js';
@@ -103,7 +103,7 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
 
   const storedCheck = (summary: string) => {
     const stored = { checker: 'mine', verdict: 'valid', summary, anomalies: [], facts: {} };
-    return runRecordSchema.shape.checks.element.parse(stored);
+    return storedRunSchema.parse({ ...run, format: 1, checks: [stored] }).checks[0] as CheckResult;
   };
 
   it('in results that were stored without caveats', () => {

@@ -378,7 +378,7 @@ function recordOf(
   const finished = options.finished ?? true;
   const id = `20261123T140000-raft-sim-register-${seed}`;
   return {
-    format: 1,
+    format: 2,
     id,
     options: {
       system: 'raft',

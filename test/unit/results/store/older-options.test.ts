@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutOlderSwitches } from '../../../../src/results/store/older-options.js';
+import { withoutOlderSwitches } from '../../../../src/results/store/upgrade/options.js';
 
 it.each<[string, object, object]>([
   ["today's options stay as they are", { lean: true }, { lean: true }],

@@ -34,7 +34,7 @@ export function check(checker: string, more: Partial<CheckResult> = {}): CheckRe
 
 export function runWith(checks: CheckResult[], more: Partial<RunRecord> = {}): RunRecord {
   const frame = {
-    format: 1,
+    format: 2,
     id: 'run',
     startedAt: '',
     finished: true,

@@ -1,5 +1,5 @@
-// Older releases stored in a check's summary what now has fields of its own. These functions add the fields on reading.
-import type { Caveat, Verdict } from '../../core/contracts/checker.js';
+// Format 1 may have in a check's summary what now has fields of its own.
+import type { Caveat, Verdict } from '../../../core/contracts/checker.js';
 
 interface StoredCheck {
   readonly verdict: Verdict;

@@ -1,4 +1,4 @@
-import { isObject } from '../../core/kernel/is-object.js';
+import { isObject } from '../../../core/kernel/is-object.js';
 
 /** Older releases stored these switches, for behaviours that the simulator now always has. */
 const OLDER_SWITCHES = [
