@@ -70,6 +70,20 @@ const RUN_FOLDERS = [
   'diagnosis',
 ];
 
+/** The folders of src/checkers from bottom to top. Each may import only those before it. */
+const CHECKER_FOLDERS = [
+  'linearizability-checker',
+  'parallel-checker',
+  'common',
+  'models',
+  'importers',
+  'history',
+  'nodes',
+  'liveness',
+  'evidence',
+  'test-commands',
+];
+
 /** The rules for a room that consists of these folders, from bottom to top. */
 const folderLayers = (room, folders) => [
   ...folders.map((folder, index) => ({
@@ -100,16 +114,26 @@ const PLANNER_PARTS = [
   'planner\\.ts',
 ];
 
-const plannerLayers = PLANNER_PARTS.map((part, index) => ({
-  name: `planner-part-${index + 1}-imports-down`,
-  comment: 'A part of src/campaign/planner may import only the parts below it (src/campaign/planner/README.md).',
-  severity: 'error',
-  from: { path: `^src/campaign/planner/${part}` },
-  to: {
-    path: '^src/campaign/planner/',
-    pathNot: `^src/campaign/planner/(${PLANNER_PARTS.slice(0, index + 1).join('|')})`,
-  },
-}));
+/** The parts of src/checkers/history from bottom to top. */
+const HISTORY_PARTS = [
+  'linearizability/',
+  'transactions/',
+  'ledgers/',
+  'guarantees/',
+  'kafka/',
+  'coordination/',
+  'infer-model\\.ts',
+];
+
+/** The rules for a folder whose parts match these patterns, from bottom to top. */
+const partLayers = (folder, parts) =>
+  parts.map((part, index) => ({
+    name: `${folder.replace('/', '-')}-part-${index + 1}-imports-down`,
+    comment: `A part of src/${folder} may import only the parts below it, which its README or that of its room lists.`,
+    severity: 'error',
+    from: { path: `^src/${folder}/${part}` },
+    to: { path: `^src/${folder}/`, pathNot: `^src/${folder}/(${parts.slice(0, index + 1).join('|')})` },
+  }));
 
 /** Folders of src that may import spec/. */
 const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'systems/plugin', 'run/recordings'];
@@ -121,7 +145,10 @@ module.exports = {
     ...layers,
     ...folderLayers('run', RUN_FOLDERS),
     ...folderLayers('campaign', CAMPAIGN_FOLDERS),
-    ...plannerLayers,
+    ...folderLayers('checkers', CHECKER_FOLDERS),
+    ...partLayers('checkers/history', HISTORY_PARTS),
+    ...partLayers('checkers/nodes', ['assertions/', 'crashes/', 'status/']),
+    ...partLayers('campaign/planner', PLANNER_PARTS),
     {
       name: 'spec-stands-alone',
       comment:
@@ -152,13 +179,6 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/checkers/linearizability-checker/' },
       to: { pathNot: '^src/checkers/linearizability-checker/' },
-    },
-    {
-      name: 'weaker-models-stand-alone',
-      comment: 'assay/linearizability-checker exports the weaker models too, so they import only that folder.',
-      severity: 'error',
-      from: { path: '^src/checkers/(weaker-models/|standalone)' },
-      to: { pathNot: '^src/checkers/(weaker-models|linearizability-checker)/' },
     },
     {
       name: 'plugins-use-the-front-door',

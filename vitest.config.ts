@@ -14,7 +14,10 @@ const alias = [
   { find: /^assay\/compose$/, replacement: source('./src/run/catalogue/compose/index.ts') },
   { find: /^assay\/systems$/, replacement: source('./src/systems/index.ts') },
   { find: /^assay\/spec$/, replacement: source('./src/conformance/spec/index.ts') },
-  { find: /^assay\/linearizability-checker$/, replacement: source('./src/checkers/standalone.ts') },
+  {
+    find: /^assay\/linearizability-checker$/,
+    replacement: source('./src/checkers/linearizability-checker/standalone.ts'),
+  },
 ];
 
 /** Files that start containers. */

@@ -66,7 +66,7 @@ const bundler = await context({
   alias: {
     assay: './src/index.ts',
     'assay/compose': './src/run/catalogue/compose/index.ts',
-    'assay/linearizability-checker': './src/checkers/standalone.ts',
+    'assay/linearizability-checker': './src/checkers/linearizability-checker/standalone.ts',
     'assay/plugin': './src/systems/plugin/index.ts',
     'assay/systems': './src/systems/index.ts',
     'assay/spec': './src/conformance/spec/index.ts',

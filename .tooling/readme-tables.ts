@@ -17,7 +17,7 @@ import {
   OF_PARALLEL_RAFT,
   OF_PBFT,
   OF_RAFT,
-} from '../src/results/properties/catalogue.js';
+} from '../src/core/contracts/property-catalogue.js';
 import { EXCUSE_RULES } from '../src/results/verdict/reasons.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
 import { MODELS } from '../src/run/recordings/history-models.js';

@@ -3,7 +3,7 @@ import {
   type MicroOperation,
   type Transaction,
   type TransactionModel,
-} from '../../src/checkers/transactions/index.js';
+} from '../../src/checkers/history/transactions/index.js';
 import { RotatingKeys } from '../../src/core/generator/rotating-keys.js';
 import { grouped } from '../../src/core/kernel/count.js';
 import { Random } from '../../src/core/kernel/random.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { checkEvents } from '../../src/checkers/check-events.js';
-import { crashChecker } from '../../src/checkers/crashes.js';
+import { checkEvents } from '../../src/checkers/common/check-events.js';
+import { crashChecker } from '../../src/checkers/nodes/crashes/crashes.js';
 import type { Checker, CheckResult } from '../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../src/core/history/events.js';
 import { applyReasons } from '../../src/results/verdict/apply-reasons.js';

@@ -1,6 +1,6 @@
 // Decides to which entry a failure belongs. README.md has the rules, and the reasons for them.
 
-import { isOfUnknownCause } from '../../checkers/crash-signature.js';
+import { isOfUnknownCause } from '../../checkers/nodes/crashes/crash-signature.js';
 import {
   acceptanceReasonOf,
   type Bug,

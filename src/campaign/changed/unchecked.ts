@@ -1,5 +1,5 @@
-import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
+import { ASSERTIONS_CHECK } from '../../checkers/nodes/assertions/checker.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
 import type { AssertionType } from '../../core/history/assertions.js';
 import type { RunRecord } from '../../results/store/run-record.js';

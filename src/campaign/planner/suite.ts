@@ -1,5 +1,6 @@
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { protocolOf } from '../../core/contracts/peer-messages.js';
+import { OF_CLIENTS, OF_RAFT, OF_RAFT_MESSAGES } from '../../core/contracts/property-catalogue.js';
 import { QUORUM_WORDS, type QuorumRule, quorumProperty } from '../../core/contracts/quorum-properties.js';
 import { declaredQuorums } from '../../core/contracts/quorums.js';
 import { RAFT_STEPS } from '../../core/contracts/raft-steps.js';
@@ -7,7 +8,6 @@ import { withNemesisOptions } from '../../core/contracts/scenario-steps.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { canSteer, NO_STEERING_REASON } from '../../core/ports/steering.js';
-import { OF_CLIENTS, OF_RAFT, OF_RAFT_MESSAGES } from '../../results/properties/catalogue.js';
 import { wasCutShort } from '../../results/store/cases.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type CaseRow, hasViolation, NO_MESSAGES, type SuiteState, wasSteered } from '../../results/store/suite.js';

@@ -1,7 +1,8 @@
 // A campaign chooses sizes of cluster that the user never asked for. A system that cannot start in one has broken no promise.
-import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
-import { CRASHES_CHECK } from '../../checkers/crashes.js';
+
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { ASSERTIONS_CHECK } from '../../checkers/nodes/assertions/checker.js';
+import { CRASHES_CHECK } from '../../checkers/nodes/crashes/crashes.js';
 import { count } from '../../core/kernel/count.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictSentences } from '../../results/verdict/findings.js';

@@ -9,9 +9,9 @@ import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
+import { strikesLeader } from '../common/leader-changes.js';
 import { ByzantineEffects } from './byzantine-effects.js';
 import { GracefulStopCounter } from './graceful-stops.js';
-import { strikesLeader } from './leader-changes.js';
 import { isHealOfUnfiredFault, RunCounts } from './run-counts.js';
 import { type ServiceNeeds, SuccessUnderFaults } from './under-faults.js';
 

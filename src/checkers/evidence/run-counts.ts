@@ -3,8 +3,8 @@ import { TraitorTracker } from '../../core/history/traitors.js';
 import { majority } from '../../core/kernel/ids.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type FaultKind, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { LeaderChangeCounter } from '../common/leader-changes.js';
 import { MutantEffectCounter } from './bug-effects.js';
-import { LeaderChangeCounter } from './leader-changes.js';
 
 /** Whether this is the heal of a fault that has waited in vain for a call to hit. */
 export function isHealOfUnfiredFault({ probe }: FaultEvent): boolean {

@@ -1,22 +1,8 @@
 import type { Value } from '../../core/history/events.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
+import { FINAL_READ, UNEXPLAINED_ERROR } from '../models/history-words.js';
 import { isTransaction } from './micro-operations.js';
 import type { HistoryRecord } from './record-reader.js';
-
-/**
- * The `error` of a compare-and-set that found another value. Like a read, such a failure is an observation of the
- * register.
- */
-export const CAS_MISMATCH = 'cas-mismatch';
-
-/** The `error` of a read whose answer carries no information. */
-export const NIL_READ_ERROR = 'nil-read';
-
-/** The `error` of an operation that failed without a reason. */
-export const UNEXPLAINED_ERROR = 'failed';
-
-/** The `f` of a final read, which comes after all updates have had time to propagate. */
-export const FINAL_READ = 'final-read';
 
 /**
  * How to interpret records that mean different things in different tools. Each field has a flag of `assay check`. One that is

@@ -4,14 +4,13 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
 import { type FilePosition, malformedAt } from '../../core/reading/malformed.js';
 import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
-import { REWIND } from '../kafka/operations.js';
+import { CAS_MISMATCH, FINAL_READ, NIL_READ_ERROR } from '../models/history-words.js';
+import { REWIND } from '../models/kafka-operations.js';
 import { areCompletionsAlone, asConcurrent } from './completions-alone.js';
 import { OpenConventions } from './conventions.js';
 import {
-  CAS_MISMATCH,
   type Dialect,
   dialectOf,
-  FINAL_READ,
   failureOf,
   firstOfOnlyPairs,
   foundNoKey,
@@ -20,7 +19,6 @@ import {
   isPair,
   isRead,
   mayBeMismatch,
-  NIL_READ_ERROR,
 } from './dialects.js';
 import type { ImportOptions, UnorderedHistory } from './importer.js';
 import { LateKeys } from './late-keys.js';

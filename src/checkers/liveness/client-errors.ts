@@ -3,7 +3,7 @@ import type { CompletionEvent, RunEvent } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { count } from '../../core/kernel/count.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { TextReadTracker } from '../text-reads.js';
+import { TextReadTracker } from '../models/text-reads.js';
 import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from './rest/service-goals.js';
 import { UNCONDITIONAL_OPERATIONS } from './rest/unserved.js';
 

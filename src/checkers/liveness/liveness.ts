@@ -6,7 +6,7 @@ import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import type { StatusJudge } from '../reported-status.js';
+import type { StatusJudge } from '../nodes/status/reported-status.js';
 import { AVAILABILITY_CHECK, Availability } from './availability.js';
 import { CATCH_UP_CHECK, CatchUpChecker, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
 import { ClientErrorTracker } from './client-errors.js';

@@ -10,7 +10,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
-import { LeaderChangeCounter } from '../evidence/leader-changes.js';
+import { LeaderChangeCounter } from '../common/leader-changes.js';
 import { readOrUpdateOf } from './availability.js';
 import { ElectionTimeMeter } from './election-clock.js';
 import { ElectionTimes } from './election-times.js';

@@ -47,7 +47,7 @@ export interface EtcdStore {
 /**
  * etcd's store as its robustness tests model it (tests/robustness/model/deterministic.go): ranges, puts, deletes,
  * conditional transactions and leases. All keys share one revision, which every response contains, so keys cannot be
- * checked separately. The general search needs this model only if answers lack their revision: `checkers/etcd` decides
+ * checked separately. The general search needs this model only if answers lack their revision: `history/linearizability/etcd` decides
  * all other histories, and executes their requests with {@link execute}.
  *
  * If the revisions show more changes than the history contains, other clients' operations are missing. The model then

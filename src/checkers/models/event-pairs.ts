@@ -3,9 +3,9 @@ import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { showTime } from '../../core/kernel/units.js';
-import { JSON_VALUE_PREFIX } from '../formatting.js';
-import { CAS_MISMATCH } from '../importers/dialects.js';
 import type { Operation, Scalar } from '../linearizability-checker/index.js';
+import { JSON_VALUE_PREFIX } from './formatting.js';
+import { CAS_MISMATCH } from './history-words.js';
 
 /**
  * Turns an invocation and its completion into an operation of a model. The output is absent if it is unknown, and if the

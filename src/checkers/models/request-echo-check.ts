@@ -3,8 +3,8 @@ import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent, Value } from '.
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
-import { showShort } from '../guarantees/operation.js';
 import { argumentOf } from './event-pairs.js';
+import { showShort } from './operation.js';
 
 /** Updates whose answers carry no information of their own in any tool that we know. */
 const WRITES = ['write', 'put', 'cas', 'transfer'];

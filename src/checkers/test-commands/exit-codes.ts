@@ -8,8 +8,8 @@ import { isStackLine, quoteLogLine, summarizeLogLine } from '../../core/kernel/l
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
-import { markByAssertion } from '../assertions/panics.js';
-import { dedupeMarked } from '../dedupe-marked.js';
+import { dedupeMarked } from '../common/dedupe-marked.js';
+import { markByAssertion } from '../nodes/assertions/panics.js';
 
 /** How the `error` of a command begins that Assay has given up waiting for. */
 export const HUNG_ERROR_PREFIX = 'did not end';

@@ -6,10 +6,10 @@ import { COVERAGE_POINTS as RAFT_POINTS } from '../../conformance/raft/reach/poi
 import type { CoverageClass } from '../../core/contracts/coverage.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import type { Property } from '../../core/contracts/property.js';
+import * as PROPERTIES from '../../core/contracts/property-catalogue.js';
 import type { Scenario } from '../../core/contracts/scenario.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
-import * as PROPERTIES from '../../results/properties/catalogue.js';
 import { type Catalogue, ownWorkloadsOf } from '../../run/catalogue/catalogue.js';
 import { NAMED_CASES } from '../../scenarios/conformance/index.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';

@@ -27,6 +27,11 @@ export interface JudgedProperty extends Property {
   readonly lacks?: string | undefined;
 }
 
+/** @param ifNone what is lacking if the count is 0 */
+export function claim(property: Property, count: number, unit: string, ifNone?: string): JudgedProperty {
+  return { ...property, evidence: { count, unit }, lacks: count > 0 ? undefined : ifNone };
+}
+
 export function inManual(name: string, section: string, statement: string): Property {
   return { name, statement, link: `src/manual/20-checks.md#${section}` };
 }

@@ -26,7 +26,7 @@ export function resolveAssayImports(): void {
     'assay/systems': url('../../systems/index.js'),
     'assay/compose': url('../../run/catalogue/compose/index.js'),
     'assay/spec': url('../../conformance/spec/index.js'),
-    'assay/linearizability-checker': url('../../checkers/standalone.js'),
+    'assay/linearizability-checker': url('../../checkers/linearizability-checker/standalone.js'),
   };
   const { registerHooks } = module as SyncHooks;
   if (registerHooks) registerHooks({ resolve: syncResolve(modules) });

@@ -1,11 +1,11 @@
 // What the conformance suite adds to the table of properties.
 
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
+import { OF_CLUSTER } from '../../core/contracts/property-catalogue.js';
 import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { NO_MESSAGES, type SuiteState } from '../store/suite.js';
-import { OF_CLUSTER } from './catalogue.js';
 
 type Judged = Pick<CampaignRecord, 'conformance' | 'properties'>;
 

@@ -1,4 +1,4 @@
-import type { JudgedProperty, Property } from '../../core/contracts/property.js';
+import type { JudgedProperty } from '../../core/contracts/property.js';
 import type { RunRecord } from '../store/run-record.js';
 
 type StoredCheck = RunRecord['checks'][number];
@@ -23,11 +23,6 @@ export interface Claim extends JudgedProperty {
 }
 
 export type Claims = (check: Check, run: JudgedRun) => Claim[];
-
-/** @param ifNone what is lacking if the count is 0 */
-export function claim(property: Property, count: number, unit: string, ifNone?: string): Claim {
-  return { ...property, evidence: { count, unit }, lacks: count > 0 ? undefined : ifNone };
-}
 
 /** The sum of a check's numeric facts with these names. */
 export function factOf({ facts }: Check, ...names: readonly string[]): number {

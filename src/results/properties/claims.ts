@@ -1,13 +1,13 @@
 // Says which properties a check has judged. Assay's own checks say so through their facts, which older runs have too.
 
-import { CRASHES_CHECK } from '../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../checkers/nodes/crashes/crashes.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
-import type { JudgedProperty, Property } from '../../core/contracts/property.js';
+import { claim, type JudgedProperty, type Property } from '../../core/contracts/property.js';
+import { DETAILS, OF_CLIENTS, OF_CLUSTER } from '../../core/contracts/property-catalogue.js';
 import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
 import { pluralOf } from '../../core/kernel/count.js';
 import { checkLabelOf } from '../verdict/marks.js';
-import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
-import { type Check, type Claim, type Claims, claim, factOf, type JudgedRun } from './claim.js';
+import { type Check, type Claim, type Claims, factOf, type JudgedRun } from './claim.js';
 import { conformanceClaim, messageClaims, PROTOCOL_CLAIMS, statusClaims } from './protocol-claims.js';
 
 /** These checks are about the test and not about the system. They get a row only if they find a violation. */

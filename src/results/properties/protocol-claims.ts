@@ -1,9 +1,7 @@
 // The properties of consensus protocols, as far as a trace, the servers' logs or the nodes' status show them.
 
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
-import type { JudgedProperty, Property } from '../../core/contracts/property.js';
-import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
-import { count } from '../../core/kernel/count.js';
+import { claim, type JudgedProperty, type Property } from '../../core/contracts/property.js';
 import {
   DETAILS,
   OF_CLUSTER,
@@ -12,8 +10,10 @@ import {
   OF_PBFT,
   OF_RAFT,
   OF_RAFT_MESSAGES,
-} from './catalogue.js';
-import { type Check, type Claim, type Claims, claim, factOf, type JudgedRun } from './claim.js';
+} from '../../core/contracts/property-catalogue.js';
+import { QUORUM_MESSAGES } from '../../core/contracts/quorum-properties.js';
+import { count } from '../../core/kernel/count.js';
+import { type Check, type Claim, type Claims, factOf, type JudgedRun } from './claim.js';
 
 export const NEEDS_STEPS = "needs the nodes' steps (assay docs traces)";
 

@@ -1,6 +1,7 @@
 // The table of properties, with which every summary, page and certificate opens.
 
 import type { Property } from '../../core/contracts/property.js';
+import { DETAILS, OF_CLIENTS, OF_CLUSTER } from '../../core/contracts/property-catalogue.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
@@ -9,7 +10,6 @@ import { type PropertyCount, type PropertyRow, type PropertyStatus, runsOf } fro
 import { caveatsOf } from '../verdict/caveats.js';
 import { caveatRows, timesOf } from '../words/describe-caveats.js';
 import { casesLackingFor } from './cases.js';
-import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
 import type { JudgedRun } from './claim.js';
 import { countProperties, propertyCountsOf } from './count.js';
 import { NEEDS_STEPS } from './protocol-claims.js';

@@ -1,4 +1,4 @@
-import { isEachPlaceDistinct } from '../../checkers/crashes.js';
+import { isEachPlaceDistinct } from '../../checkers/nodes/crashes/crashes.js';
 import {
   type Anomaly,
   type CheckResult,

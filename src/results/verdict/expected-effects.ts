@@ -1,7 +1,7 @@
 // Which of the findings that a reason excuses are only what a fault is meant to cause. All others are left for review.
 
-import { CRASHES_CHECK, isEachPlaceDistinct, LEFT_CLEANLY } from '../../checkers/crashes.js';
-import { WIPED } from '../../checkers/replicas/node-faults.js';
+import { CRASHES_CHECK, isEachPlaceDistinct, LEFT_CLEANLY } from '../../checkers/nodes/crashes/crashes.js';
+import { WIPED } from '../../checkers/nodes/status/node-faults.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
 import { namesDiskError, namesFailedCall, namesFailedChecksum } from '../../core/history/disk-words.js';
 import type { ExpectedEffect } from '../store/caveats.js';

@@ -1,4 +1,4 @@
-import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK } from '../../checkers/nodes/assertions/checker.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { FailureId } from '../store/schedule.js';
 import { type Finding, findingsOf } from './findings.js';

@@ -1,5 +1,5 @@
-import { isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { isEachPlaceDistinct } from '../../checkers/nodes/crashes/crashes.js';
 import { JUDGED_BY, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';

@@ -1,10 +1,11 @@
 // Finds a run's known failures and their consequences.
-import { isOfUnknownCause } from '../../checkers/crash-signature.js';
-import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
+
 import { STILL_CRASHED_FACT } from '../../checkers/liveness/availability.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { HEALED_MAJORITY_CHECK } from '../../checkers/liveness/healed-majority.js';
 import { SLOW_SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import { isOfUnknownCause } from '../../checkers/nodes/crashes/crash-signature.js';
+import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/nodes/crashes/crashes.js';
 import { type Anomaly, type CheckResult, findingsIn, periodOf } from '../../core/contracts/checker.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { KnownFailure } from '../store/known-failures.js';

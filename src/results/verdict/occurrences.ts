@@ -1,4 +1,4 @@
-import { isEachPlaceDistinct } from '../../checkers/crashes.js';
+import { isEachPlaceDistinct } from '../../checkers/nodes/crashes/crashes.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { FailureOccurrence } from '../store/occurrences.js';
 import { type FailureId, nameOf, sameFailure } from './failure.js';

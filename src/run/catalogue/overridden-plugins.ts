@@ -1,4 +1,4 @@
-import { CRASHES_CHECK } from '../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../checkers/nodes/crashes/crashes.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { UsersPlugin } from '../../results/store/users-plugins.js';

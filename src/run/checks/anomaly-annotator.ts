@@ -1,8 +1,8 @@
-import { isEachPlaceDistinct } from '../../checkers/crashes.js';
-import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { CRASH_RESTART_NEMESIS } from '../../checkers/liveness/health.js';
 import { LEFT_BEHIND_RULE } from '../../checkers/liveness/lag-under-load.js';
+import { CAS_MISMATCH } from '../../checkers/models/history-words.js';
+import { isEachPlaceDistinct } from '../../checkers/nodes/crashes/crashes.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { FailureTrigger } from '../../core/contracts/triggers.js';

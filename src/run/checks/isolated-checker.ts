@@ -1,4 +1,4 @@
-import { outOfMemoryResult } from '../../checkers/linearizability/limits.js';
+import { outOfMemoryResult } from '../../checkers/history/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
 import { type Checker, type CheckResult, requireClass, type Verdict } from '../../core/contracts/checker.js';

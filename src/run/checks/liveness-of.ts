@@ -1,8 +1,8 @@
 import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { progressLimitsOf } from '../../checkers/liveness/limits.js';
 import { LivenessChecks } from '../../checkers/liveness/liveness.js';
-import type { LossyFaultKinds } from '../../checkers/replicas/node-faults.js';
-import { reportedStatusChecker } from '../../checkers/reported-status.js';
+import type { LossyFaultKinds } from '../../checkers/nodes/status/node-faults.js';
+import { reportedStatusChecker } from '../../checkers/nodes/status/reported-status.js';
 import { type Checker, idleChecker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';

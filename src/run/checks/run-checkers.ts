@@ -1,6 +1,6 @@
-import { crashChecker } from '../../checkers/crashes.js';
 import { evidenceChecker } from '../../checkers/evidence/evidence.js';
 import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
+import { crashChecker } from '../../checkers/nodes/crashes/crashes.js';
 import { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import type { Checker } from '../../core/contracts/checker.js';

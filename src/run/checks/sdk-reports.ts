@@ -1,7 +1,7 @@
 import { onlyReportsDiskError } from '../../backends/assertions/disk-rule.js';
 import type { SdkListener, SdkMessage } from '../../backends/assertions/messages.js';
 import { LOCAL_OUTPUT_VARIABLE, SDK_LIBRARY } from '../../backends/assertions/sdk-files.js';
-import { AssertionChecker } from '../../checkers/assertions/checker.js';
+import { AssertionChecker } from '../../checkers/nodes/assertions/checker.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { type AssertionEvent, type AssertionReport, isBroken, keyOf } from '../../core/history/assertions.js';
 import { count, enumerated } from '../../core/kernel/count.js';

@@ -1,6 +1,6 @@
-import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { LEFT_BEHIND_RULE } from '../../checkers/liveness/lag-under-load.js';
+import { CAS_MISMATCH } from '../../checkers/models/history-words.js';
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import type { ServerLog } from '../../core/contracts/server-logs.js';

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../backends/cluster.js';
 import { withTimeLimit } from '../../backends/time-limit.js';
-import type { StatusJudge } from '../../checkers/reported-status.js';
+import type { StatusJudge } from '../../checkers/nodes/status/reported-status.js';
 import type { System } from '../../core/contracts/system.js';
 import type { DigestEvent, FaultEvent } from '../../core/history/events.js';
 import { digestsIn, type StateDigest } from '../../core/history/state-digests.js';

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { CRASHES_CHECK, crashChecksFirst } from '../../checkers/crashes.js';
+import { CRASHES_CHECK, crashChecksFirst } from '../../checkers/nodes/crashes/crashes.js';
 import { checkServerLogs } from '../../conformance/server-logs.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';

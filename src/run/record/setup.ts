@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { hashOfSettings } from '../../backends/build/settings.js';
-import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK } from '../../checkers/nodes/assertions/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { isVersion } from '../../core/contracts/program-options.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';

@@ -1,13 +1,13 @@
 import { dirname } from 'node:path';
+import { EXECUTED_TWICE_FACT } from '../../checkers/common/second-execution-advice.js';
+import { type InferredModel, inferModel } from '../../checkers/history/infer-model.js';
+import { outOfMemoryResult } from '../../checkers/history/linearizability/limits.js';
 import type { ImportOptions } from '../../checkers/importers/importer.js';
 import { OutOfOrderError, type RecordOrder } from '../../checkers/importers/order.js';
-import { UNRECORDED_POLLS_LABEL } from '../../checkers/kafka/operations.js';
-import { outOfMemoryResult } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
-import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
+import { UNRECORDED_POLLS_LABEL } from '../../checkers/models/kafka-operations.js';
 import { RequestEchoCheck } from '../../checkers/models/request-echo-check.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
-import { EXECUTED_TWICE_FACT } from '../../checkers/second-execution-advice.js';
 import { worstVerdict } from '../../core/contracts/checker.js';
 import type { RunEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';

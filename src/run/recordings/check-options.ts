@@ -1,4 +1,4 @@
-import { GUARANTEES } from '../../checkers/guarantees/catalogue.js';
+import { GUARANTEES } from '../../checkers/history/guarantees/catalogue.js';
 import type { DialectOptions } from '../../checkers/importers/dialects.js';
 import { MAX_DEPTH } from '../../checkers/importers/form-splitter.js';
 import { FORMATS, type HistoryFormat } from '../../checkers/importers/formats.js';

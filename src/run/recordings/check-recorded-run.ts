@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ASSERTIONS_CHECK, AssertionChecker } from '../../checkers/assertions/checker.js';
-import { checkEvents } from '../../checkers/check-events.js';
-import { crashChecker, crashChecksFirst } from '../../checkers/crashes.js';
+import { checkEvents } from '../../checkers/common/check-events.js';
 import { EVIDENCE_CHECK } from '../../checkers/evidence/evidence.js';
 import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
 import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import { AT_REST_CHECK, REST_DURATION_FACT } from '../../checkers/liveness/rest/results.js';
+import { ASSERTIONS_CHECK, AssertionChecker } from '../../checkers/nodes/assertions/checker.js';
+import { crashChecker, crashChecksFirst } from '../../checkers/nodes/crashes/crashes.js';
 import { checkServerLogs, SERVER_LOGS_CHECK } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';

@@ -1,5 +1,5 @@
+import type { LinearizabilityDetails } from '../../checkers/history/linearizability/details.js';
 import type { HistoryFormat } from '../../checkers/importers/formats.js';
-import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
 import type { CheckResult, Verdict } from '../../core/contracts/checker.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { ModelName } from './history-models.js';

@@ -1,19 +1,19 @@
-import { echoes } from '../../checkers/echo.js';
 import {
   describeGuarantee,
   GUARANTEE_NAMES,
   type GuaranteeName,
   guaranteeNamed,
-} from '../../checkers/guarantees/catalogue.js';
-import { guarantee } from '../../checkers/guarantees/checker.js';
-import { UnstatedGuaranteeChecker } from '../../checkers/guarantees/unstated-guarantee.js';
-import { kafkaLogs } from '../../checkers/kafka/checker.js';
-import { type CheckFunction, linearizability } from '../../checkers/linearizability/checker.js';
-import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
-import { type ModelName, POSSIBLE_GUARANTEES } from '../../checkers/models/infer-model.js';
+} from '../../checkers/history/guarantees/catalogue.js';
+import { guarantee } from '../../checkers/history/guarantees/checker.js';
+import { echoes } from '../../checkers/history/guarantees/echo.js';
+import { uniqueIds } from '../../checkers/history/guarantees/unique-ids.js';
+import { UnstatedGuaranteeChecker } from '../../checkers/history/guarantees/unstated-guarantee.js';
+import { type ModelName, POSSIBLE_GUARANTEES } from '../../checkers/history/infer-model.js';
+import { kafkaLogs } from '../../checkers/history/kafka/checker.js';
+import { type CheckFunction, linearizability } from '../../checkers/history/linearizability/checker.js';
+import type { LinearizabilityDetails } from '../../checkers/history/linearizability/details.js';
+import type { TransactionModel } from '../../checkers/history/transactions/transaction.js';
 import { describeObject, OBJECT_NAMES, objectNamed } from '../../checkers/models/linearizable-objects.js';
-import type { TransactionModel } from '../../checkers/transactions/transaction.js';
-import { uniqueIds } from '../../checkers/unique-ids.js';
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import type { Value } from '../../core/history/events.js';
@@ -77,7 +77,7 @@ async function exactCheckerFor(model: ModelName, use: ModelSettings): Promise<Mo
   const { functions, assumed, initial, isolation, unordered = false } = use;
   const start = initial === undefined ? {} : { initial };
   if (isTransactional(model)) {
-    const { transactions } = await import('../../checkers/transactions/index.js');
+    const { transactions } = await import('../../checkers/history/transactions/index.js');
     return transactions({ model, unordered, ...start, ...(isolation && { isolation }) });
   }
   if (model === 'echo') return echoes();

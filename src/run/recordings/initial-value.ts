@@ -1,7 +1,7 @@
+import { COMMON_INITIAL_VALUES } from '../../checkers/history/linearizability/initial-value.js';
 import type { OpenConvention } from '../../checkers/importers/conventions.js';
 import { isRead } from '../../checkers/importers/dialects.js';
 import { isTransaction } from '../../checkers/importers/micro-operations.js';
-import { COMMON_INITIAL_VALUES } from '../../checkers/linearizability/initial-value.js';
 import type { RunEvent, Value } from '../../core/history/events.js';
 
 /**

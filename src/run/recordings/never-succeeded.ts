@@ -1,6 +1,6 @@
-import { NIL_READ_ERROR } from '../../checkers/importers/dialects.js';
 import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { MIN_TRIES_FOR_WARNING, NEVER_SUCCEEDED_RULE } from '../../checkers/liveness/rest/service-goals.js';
+import { NIL_READ_ERROR } from '../../checkers/models/history-words.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';

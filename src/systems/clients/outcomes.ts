@@ -1,4 +1,4 @@
-import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
+import { CAS_MISMATCH } from '../../checkers/models/history-words.js';
 import type { Outcome, Value } from '../../core/history/events.js';
 
 /**

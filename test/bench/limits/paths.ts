@@ -1,4 +1,4 @@
-import { checkInParallel } from '../../../src/checkers/parallel-checker/index.js';
+import { checkTransactions, type TransactionModel } from '../../../src/checkers/history/transactions/index.js';
 import {
   appendList,
   casRegister,
@@ -13,8 +13,8 @@ import {
   set,
   stack,
   weakerModels,
-} from '../../../src/checkers/standalone.js';
-import { checkTransactions, type TransactionModel } from '../../../src/checkers/transactions/index.js';
+} from '../../../src/checkers/linearizability-checker/standalone.js';
+import { checkInParallel } from '../../../src/checkers/parallel-checker/index.js';
 import { keyValues, registers } from '../../support/history-families/cells.js';
 import { counters } from '../../support/history-families/counters.js';
 import { generate } from '../../support/history-families/generate.js';

@@ -1,5 +1,5 @@
+import { linearizability } from '../../../src/checkers/history/linearizability/checker.js';
 import { EtcdImporter } from '../../../src/checkers/importers/etcd-operations.js';
-import { linearizability } from '../../../src/checkers/linearizability/checker.js';
 import { type CheckResult, type Verdict, worstVerdict } from '../../../src/core/contracts/checker.js';
 import { linesOf } from './records.js';
 

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { performRequest } from '../../../src/campaign/runs/perform-request.js';
-import { crashChecker } from '../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../src/checkers/nodes/crashes/crashes.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import {
   KNOWN_FAILURES_FILE,

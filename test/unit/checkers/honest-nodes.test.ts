@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { checkEvents } from '../../../src/checkers/check-events.js';
-import { crashChecker } from '../../../src/checkers/crashes.js';
+import { checkEvents } from '../../../src/checkers/common/check-events.js';
 import { type EvidenceOptions, evidenceChecker } from '../../../src/checkers/evidence/evidence.js';
-import { reportedStatusChecker } from '../../../src/checkers/reported-status.js';
+import { crashChecker } from '../../../src/checkers/nodes/crashes/crashes.js';
+import { reportedStatusChecker } from '../../../src/checkers/nodes/status/reported-status.js';
 import type { Checker, CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Tolerance } from '../../../src/core/contracts/tolerance.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';

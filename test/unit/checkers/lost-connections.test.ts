@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { tellsOfLostConnection } from '../../../src/backends/crashes/last-words.js';
-import { crashChecker } from '../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../src/checkers/nodes/crashes/crashes.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { phase } from './events.js';
-import { killed, status } from './replicas/reports.js';
+import { killed, status } from './nodes/status/reports.js';
 
 const reason = 'BrokenPipeError: [Errno 32] Broken pipe';
 const crash = { kind: 'crash', timeUs: 10e6, node: 'n1', cause: 'panic', reason, log: [], hasSurvived: true } as const;

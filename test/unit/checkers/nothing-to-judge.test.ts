@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { checkEvents } from '../../../src/checkers/check-events.js';
-import { leasedLocks } from '../../../src/checkers/coordination/locks.js';
-import { guarantee } from '../../../src/checkers/guarantees/checker.js';
-import { lostElements } from '../../../src/checkers/guarantees/lost-elements.js';
-import { survivingWrites } from '../../../src/checkers/guarantees/surviving-writes.js';
-import { linearizability } from '../../../src/checkers/linearizability/checker.js';
-import { uniqueIds } from '../../../src/checkers/unique-ids.js';
+import { checkEvents } from '../../../src/checkers/common/check-events.js';
+import { leasedLocks } from '../../../src/checkers/history/coordination/locks.js';
+import { guarantee } from '../../../src/checkers/history/guarantees/checker.js';
+import { lostElements } from '../../../src/checkers/history/guarantees/lost-elements.js';
+import { survivingWrites } from '../../../src/checkers/history/guarantees/surviving-writes.js';
+import { uniqueIds } from '../../../src/checkers/history/guarantees/unique-ids.js';
+import { linearizability } from '../../../src/checkers/history/linearizability/checker.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import type { RunEvent, Value } from '../../../src/core/history/events.js';
 import { done } from './events.js';

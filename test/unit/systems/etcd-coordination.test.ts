@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { watchedEvents } from '../../../src/checkers/coordination/watches.js';
+import { watchedEvents } from '../../../src/checkers/history/coordination/watches.js';
 import type { Operation, Value } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { RequestOptions } from '../../../src/core/ports/requests.js';

@@ -1,4 +1,4 @@
-import { CRASHES_CHECK } from '../../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../../checkers/nodes/crashes/crashes.js';
 import { lacksReason, lineBeforeAbort } from '../../../core/history/crash-words.js';
 import type { CrashEvent } from '../../../core/history/events.js';
 import type { RunRecord } from '../../store/run-record.js';

@@ -1,4 +1,4 @@
-import { CRASHES_CHECK } from '../../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../../checkers/nodes/crashes/crashes.js';
 import type { CrashEvent } from '../../../core/history/events.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';

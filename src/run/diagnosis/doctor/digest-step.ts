@@ -1,4 +1,4 @@
-import { reportedStatusChecker } from '../../../checkers/reported-status.js';
+import { reportedStatusChecker } from '../../../checkers/nodes/status/reported-status.js';
 import type { DigestEvent } from '../../../core/history/events.js';
 import { digestsIn } from '../../../core/history/state-digests.js';
 import { DigestPoller } from '../../cluster/digest-poller.js';

@@ -1,4 +1,4 @@
-import { CAS_MISMATCH } from '../../../checkers/importers/dialects.js';
+import { CAS_MISMATCH } from '../../../checkers/models/history-words.js';
 import { promiseOf } from '../../../core/contracts/system.js';
 import type { Operation } from '../../../core/history/events.js';
 import { sleep } from '../../../core/ports/clock.js';

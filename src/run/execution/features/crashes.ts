@@ -1,6 +1,6 @@
 import { resolveCommand } from '../../../backends/process/command.js';
-import { framesToLocate } from '../../../checkers/crash-signature.js';
 import { STALL_RESTART_NEMESIS } from '../../../checkers/liveness/health.js';
+import { framesToLocate } from '../../../checkers/nodes/crashes/crash-signature.js';
 import { describeCrash } from '../../../core/history/crash-words.js';
 import type { CrashEvent } from '../../../core/history/events.js';
 import { sourceKeyOf } from '../../../core/history/failed-frames.js';

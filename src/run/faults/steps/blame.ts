@@ -1,7 +1,7 @@
 // Whether a violation during a case shows that the case's own rule was broken.
 
-import { CRASHES_CHECK } from '../../../checkers/crashes.js';
 import { LIVENESS_CHECKS } from '../../../checkers/liveness/checks.js';
+import { CRASHES_CHECK } from '../../../checkers/nodes/crashes/crashes.js';
 import type { Period } from '../../../core/contracts/checker.js';
 import { parseScripts, parseStep, type Verb } from '../../../core/contracts/raft-steps.js';
 import type { NodeId } from '../../../core/kernel/ids.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../../src/backends/crashes/crash-reports.js';
 import type { CrashContext, UnexpectedEnd } from '../../../../src/backends/crashes/rule.js';
-import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
+import { crashSignatureOf } from '../../../../src/checkers/nodes/crashes/crash-signature.js';
 
 // test/contract/crash-cases.ts has the cases that every backend plays. These are their variants.
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { CrashReports, mayReportCrash } from '../../../../src/backends/crashes/crash-reports.js';
 import type { LinePatterns } from '../../../../src/backends/crashes/line-patterns.js';
 import type { CrashContext } from '../../../../src/backends/crashes/rule.js';
-import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
+import { crashSignatureOf } from '../../../../src/checkers/nodes/crashes/crash-signature.js';
 
 /** The excuse or else the place of each finding. Without a `code`, the process lives on. */
 function findingsIn(text: string, given: LinePatterns & Partial<CrashContext> & { code?: number } = {}) {

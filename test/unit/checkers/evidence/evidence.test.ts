@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
 import { evidenceChecker } from '../../../../src/checkers/evidence/evidence.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../../../src/core/contracts/node-words.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import { inferModel } from '../../../../src/checkers/models/infer-model.js';
+import { inferModel } from '../../../../src/checkers/history/infer-model.js';
+import { linearizability } from '../../../../src/checkers/history/linearizability/checker.js';
 import { OBJECT_NAMES } from '../../../../src/checkers/models/linearizable-objects.js';
 import { AssayError } from '../../../../src/core/kernel/errors.js';
 import { imported } from './import.js';

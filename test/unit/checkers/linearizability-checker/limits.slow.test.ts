@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { checkTransactions } from '../../../../src/checkers/history/transactions/index.js';
 import { DEADLINE_CHECK_MASK } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
 import {
   appendList,
@@ -14,8 +15,7 @@ import {
   set,
   stack,
   weakerModels,
-} from '../../../../src/checkers/standalone.js';
-import { checkTransactions } from '../../../../src/checkers/transactions/index.js';
+} from '../../../../src/checkers/linearizability-checker/standalone.js';
 import { transactionsHistory } from '../../../bench/transactions.bench.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';
 import { counters } from '../../../support/history-families/counters.js';

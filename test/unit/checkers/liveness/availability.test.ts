@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
 import { availability } from '../../../../src/checkers/liveness/availability.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';

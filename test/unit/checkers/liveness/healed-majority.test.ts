@@ -3,7 +3,7 @@ import { HealedMajorityChecker } from '../../../../src/checkers/liveness/healed-
 import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { phase } from '../events.js';
-import { killed, status } from '../replicas/reports.js';
+import { killed, status } from '../nodes/status/reports.js';
 
 /** n3 is behind when it restarts, at 2.5 s, and then reports no index. The others serve an update. */
 function judgedWith(report: RunEvent) {

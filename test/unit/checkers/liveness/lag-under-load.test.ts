@@ -5,7 +5,7 @@ import { LagUnderLoad } from '../../../../src/checkers/liveness/lag-under-load.j
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import { rowsOf } from '../../results/properties/rows.js';
 import { phase } from '../events.js';
-import { fault, status } from '../replicas/reports.js';
+import { fault, status } from '../nodes/status/reports.js';
 
 interface Case {
   readonly follower?: (second: number) => Partial<NodeStatus>;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { LivenessChecks } from '../../../../src/checkers/liveness/liveness.js';
-import { reportedStatusChecker } from '../../../../src/checkers/reported-status.js';
+import { reportedStatusChecker } from '../../../../src/checkers/nodes/status/reported-status.js';
 import type { FaultEvent, RunEvent } from '../../../../src/core/history/events.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { queueingSystem } from '../../../support/queueing-system.js';
 import { done, info, invoke, leads, phase } from '../events.js';
-import { status } from '../replicas/reports.js';
+import { status } from '../nodes/status/reports.js';
 
 // Times are in seconds.
 const NODES = ['n1', 'n2', 'n3'];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import { inferModel } from '../../../../src/checkers/models/infer-model.js';
+import { inferModel } from '../../../../src/checkers/history/infer-model.js';
+import { linearizability } from '../../../../src/checkers/history/linearizability/checker.js';
 import { objectNamed, type withObjectModel } from '../../../../src/checkers/models/linearizable-objects.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { done, fail, info, invoke, ok } from '../events.js';

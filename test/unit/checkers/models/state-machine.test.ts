@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { type LinearizabilityOptions, linearizability } from '../../../../src/checkers/linearizability/checker.js';
+import {
+  type LinearizabilityOptions,
+  linearizability,
+} from '../../../../src/checkers/history/linearizability/checker.js';
 import type { StateMachine } from '../../../../src/checkers/models/state-machine.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';

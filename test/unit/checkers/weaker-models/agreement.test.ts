@@ -16,7 +16,7 @@ import {
   type Scalar,
   type WeakerModelResult,
   weakerModels,
-} from '../../../../src/checkers/standalone.js';
+} from '../../../../src/checkers/linearizability-checker/standalone.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
 import { isSequential, sessionsHold } from './brute-force.js';

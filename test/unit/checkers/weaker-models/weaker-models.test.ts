@@ -13,7 +13,7 @@ import {
   type RegisterOutput,
   type Scalar,
   weakerModels,
-} from '../../../../src/checkers/standalone.js';
+} from '../../../../src/checkers/linearizability-checker/standalone.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';
 import { generate } from '../../../support/history-families/generate.js';

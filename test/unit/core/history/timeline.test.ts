@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Timeline } from '../../../../src/core/history/timeline.js';
-import { fault } from '../../checkers/replicas/reports.js';
+import { fault } from '../../checkers/nodes/status/reports.js';
 
 it('a fault is on its own nodes, from the beginning of its injection to the end of its heal', () => {
   const timeline = new Timeline();

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
+import { crashSignatureOf } from '../../../../src/checkers/nodes/crashes/crash-signature.js';
 import { realTimeCounterCaveat } from '../../../../src/guests/linux/host.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { messagesHeader } from '../../../support/messages-header.js';

@@ -2,22 +2,22 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { executeRun, type RunOptions, type RunRecord, runOptions } from 'assay';
-import { AssertionChecker } from '../../../../src/checkers/assertions/checker.js';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
-import { endedLeases } from '../../../../src/checkers/coordination/ended-leases.js';
-import { crashChecker } from '../../../../src/checkers/crashes.js';
-import { echoes } from '../../../../src/checkers/echo.js';
-import { guarantee } from '../../../../src/checkers/guarantees/checker.js';
-import { lostElements } from '../../../../src/checkers/guarantees/lost-elements.js';
-import { survivingWrites } from '../../../../src/checkers/guarantees/surviving-writes.js';
-import { kafkaLogs } from '../../../../src/checkers/kafka/checker.js';
-import { ledgers } from '../../../../src/checkers/ledgers/checker.js';
-import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
+import { endedLeases } from '../../../../src/checkers/history/coordination/ended-leases.js';
+import { guarantee } from '../../../../src/checkers/history/guarantees/checker.js';
+import { echoes } from '../../../../src/checkers/history/guarantees/echo.js';
+import { lostElements } from '../../../../src/checkers/history/guarantees/lost-elements.js';
+import { survivingWrites } from '../../../../src/checkers/history/guarantees/surviving-writes.js';
+import { uniqueIds } from '../../../../src/checkers/history/guarantees/unique-ids.js';
+import { kafkaLogs } from '../../../../src/checkers/history/kafka/checker.js';
+import { ledgers } from '../../../../src/checkers/history/ledgers/checker.js';
+import { linearizability } from '../../../../src/checkers/history/linearizability/checker.js';
+import { transactions } from '../../../../src/checkers/history/transactions/checker.js';
 import { HealedMajorityChecker } from '../../../../src/checkers/liveness/healed-majority.js';
 import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
+import { AssertionChecker } from '../../../../src/checkers/nodes/assertions/checker.js';
+import { crashChecker } from '../../../../src/checkers/nodes/crashes/crashes.js';
 import { exitCodeChecker } from '../../../../src/checkers/test-commands/exit-codes.js';
-import { transactions } from '../../../../src/checkers/transactions/checker.js';
-import { uniqueIds } from '../../../../src/checkers/unique-ids.js';
 import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
 import { MULTI_RAFT_MUTANTS } from '../../../../src/consensus/mutants/multiraft.js';
 import { PARALLEL_RAFT_MUTANTS } from '../../../../src/consensus/mutants/parallel-raft.js';
@@ -26,8 +26,6 @@ import { RAFT_MUTANTS } from '../../../../src/consensus/mutants/raft.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { Mutant } from '../../../../src/core/contracts/mutant.js';
 import type { Property } from '../../../../src/core/contracts/property.js';
-import type { RunEvent, Value } from '../../../../src/core/history/events.js';
-import { Random } from '../../../../src/core/kernel/random.js';
 import {
   DETAILS,
   OF_CLIENTS,
@@ -37,7 +35,9 @@ import {
   OF_PBFT,
   OF_RAFT,
   OF_RAFT_MESSAGES,
-} from '../../../../src/results/properties/catalogue.js';
+} from '../../../../src/core/contracts/property-catalogue.js';
+import type { RunEvent, Value } from '../../../../src/core/history/events.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import type { JudgedRun } from '../../../../src/results/properties/claim.js';
 import { findPlugin } from '../../../../src/run/catalogue/catalogue.js';
 import { ProtocolViolations } from '../../../../src/systems/maelstrom/violations.js';
@@ -49,7 +49,7 @@ import { generate } from '../../../support/etcd-reports/generate.js';
 import { judge } from '../../../support/etcd-reports/judge.js';
 import { runHint } from '../../../support/mutants.js';
 import { fail, invoke, ok, phase } from '../../checkers/events.js';
-import { fault, judged, killed, status } from '../../checkers/replicas/reports.js';
+import { fault, judged, killed, status } from '../../checkers/nodes/status/reports.js';
 import { judge as judgeRaft, PROLOGUE } from '../../conformance/raft/trace.js';
 import type { Bug } from '../../systems/maelstrom/raft/threaded-raft.js';
 import { judgePeers } from '../../systems/raft-messages/peers.js';

@@ -5,12 +5,12 @@ import { QuintSpecification } from '../../../../src/conformance/quint/specificat
 import { checkServerLogs } from '../../../../src/conformance/server-logs.js';
 import { type CheckResult, notJudged } from '../../../../src/core/contracts/checker.js';
 import type { Property } from '../../../../src/core/contracts/property.js';
+import * as LISTS from '../../../../src/core/contracts/property-catalogue.js';
 import type { LogStep } from '../../../../src/core/contracts/server-logs.js';
-import * as LISTS from '../../../../src/results/properties/catalogue.js';
 import { claimsOf } from '../../../../src/results/properties/claims.js';
 import etcd from '../../../../src/systems/etcd.js';
 import { judgePartial } from '../../../support/partial-traces.js';
-import { judged, status } from '../../checkers/replicas/reports.js';
+import { judged, status } from '../../checkers/nodes/status/reports.js';
 import { COMMIT, check } from '../../conformance/quint/support.js';
 import { at, entries, recorded, replicated } from '../../conformance/raft/partial/partial-steps.js';
 import { passing, relay } from '../../conformance/spec/relay.js';

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
-import { registrations } from '../../../../src/checkers/coordination/registrations.js';
-import { guarantee } from '../../../../src/checkers/guarantees/checker.js';
-import { ledgers } from '../../../../src/checkers/ledgers/checker.js';
-import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import { transactions } from '../../../../src/checkers/transactions/checker.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
+import { registrations } from '../../../../src/checkers/history/coordination/registrations.js';
+import { guarantee } from '../../../../src/checkers/history/guarantees/checker.js';
+import { ledgers } from '../../../../src/checkers/history/ledgers/checker.js';
+import { linearizability } from '../../../../src/checkers/history/linearizability/checker.js';
+import { transactions } from '../../../../src/checkers/history/transactions/checker.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { fail, info, invoke, ok } from '../../checkers/events.js';

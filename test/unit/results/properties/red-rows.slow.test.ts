@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
-import * as LISTS from '../../../../src/results/properties/catalogue.js';
+import * as LISTS from '../../../../src/core/contracts/property-catalogue.js';
 import { checksSection } from '../../../../src/results/report/page/checks-section.js';
 import { verdictBanner } from '../../../../src/results/report/page/verdict-banner.js';
 import type { RunView } from '../../../../src/results/report/run-view/run-view.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
-import { crashChecker } from '../../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../../src/checkers/nodes/crashes/crashes.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { encodeEvent } from '../../../../src/core/history/codec.js';
 import type { CrashEvent } from '../../../../src/core/history/events.js';

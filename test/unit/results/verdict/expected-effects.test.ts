@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
-import { crashChecker } from '../../../../src/checkers/crashes.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
+import { crashChecker } from '../../../../src/checkers/nodes/crashes/crashes.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
@@ -12,7 +12,7 @@ import { EXCUSE_RULES } from '../../../../src/results/verdict/reasons.js';
 import { describeMarked } from '../../../../src/results/words/describe-caveats.js';
 import { describeSetAside } from '../../../../src/results/words/describe-result.js';
 import { huntChecks } from '../../../support/hunt-checks.js';
-import { fault, judged, status } from '../../checkers/replicas/reports.js';
+import { fault, judged, status } from '../../checkers/nodes/status/reports.js';
 
 it.each<[string, MarkReason, string, string | undefined]>([
   ['crashes', 'bad-disk', 'cannot write "wal": input/output error', 'disk-exit'],

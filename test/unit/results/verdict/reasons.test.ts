@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
-import { crashChecker } from '../../../../src/checkers/crashes.js';
-import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
+import { linearizability } from '../../../../src/checkers/history/linearizability/checker.js';
+import { crashChecker } from '../../../../src/checkers/nodes/crashes/crashes.js';
 import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { caveatsOf } from '../../../../src/results/verdict/caveats.js';

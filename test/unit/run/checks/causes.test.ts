@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lostElements } from '../../../../src/checkers/guarantees/lost-elements.js';
+import { lostElements } from '../../../../src/checkers/history/guarantees/lost-elements.js';
 import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';

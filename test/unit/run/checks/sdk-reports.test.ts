@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assertionBehind } from '../../../../src/checkers/assertions/panics.js';
+import { assertionBehind } from '../../../../src/checkers/nodes/assertions/panics.js';
 import type { AssertionEvent } from '../../../../src/core/history/assertions.js';
 import { joinTallies, MAX_ASSERTIONS } from '../../../../src/results/store/assertion-tally.js';
 import { describeAssertions } from '../../../../src/results/words/describe-assertions.js';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/backends/cluster.js';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
-import { reportedStatusChecker } from '../../../../src/checkers/reported-status.js';
+import { reportedStatusChecker } from '../../../../src/checkers/nodes/status/reported-status.js';
 import type { NodeStatus } from '../../../../src/core/history/events.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { type Clock, sleep } from '../../../../src/core/ports/clock.js';

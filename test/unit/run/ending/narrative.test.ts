@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crashChecksFirst } from '../../../../src/checkers/crashes.js';
+import { crashChecksFirst } from '../../../../src/checkers/nodes/crashes/crashes.js';
 import type { CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
 import { narrate } from '../../../../src/run/ending/narrative.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
 import { raftCheckers } from '../../../../src/conformance/raft/checkers.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { RunFolder } from '../../../../src/results/store/results.js';

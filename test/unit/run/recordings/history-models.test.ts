@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { POSSIBLE_GUARANTEES } from '../../../../src/checkers/models/infer-model.js';
+import { POSSIBLE_GUARANTEES } from '../../../../src/checkers/history/infer-model.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { checkerFor, MODELS, type ModelName } from '../../../../src/run/recordings/history-models.js';
 import { done } from '../../checkers/events.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
+import { linearizability } from '../../../../src/checkers/history/linearizability/checker.js';
 import type { Outcome, Value } from '../../../../src/core/history/events.js';
 import { attempt } from '../../../../src/systems/clients/attempt.js';
 import { outcomes } from '../../../../src/systems/clients/outcomes.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { checkEvents } from '../../../../src/checkers/common/check-events.js';
 import type { Operation, RunEvent } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { NodeConnection } from '../../../../src/systems/maelstrom/dialect.js';

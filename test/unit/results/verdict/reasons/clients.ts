@@ -1,5 +1,5 @@
-import { checkEvents } from '../../../../../src/checkers/check-events.js';
-import { linearizability } from '../../../../../src/checkers/linearizability/checker.js';
+import { checkEvents } from '../../../../../src/checkers/common/check-events.js';
+import { linearizability } from '../../../../../src/checkers/history/linearizability/checker.js';
 import { availability } from '../../../../../src/checkers/liveness/availability.js';
 import { ClientErrorTracker } from '../../../../../src/checkers/liveness/client-errors.js';
 import type { CheckResult } from '../../../../../src/core/contracts/checker.js';

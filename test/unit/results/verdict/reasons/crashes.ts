@@ -1,8 +1,8 @@
 import { CrashReports, companionCrashListeners } from '../../../../../src/backends/crashes/crash-reports.js';
 import type { CrashContext } from '../../../../../src/backends/crashes/rule.js';
-import { AssertionChecker } from '../../../../../src/checkers/assertions/checker.js';
-import { checkEvents } from '../../../../../src/checkers/check-events.js';
-import { crashChecker } from '../../../../../src/checkers/crashes.js';
+import { checkEvents } from '../../../../../src/checkers/common/check-events.js';
+import { AssertionChecker } from '../../../../../src/checkers/nodes/assertions/checker.js';
+import { crashChecker } from '../../../../../src/checkers/nodes/crashes/crashes.js';
 import { exitCodeChecker } from '../../../../../src/checkers/test-commands/exit-codes.js';
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { Clock } from '../../../../../src/core/ports/clock.js';

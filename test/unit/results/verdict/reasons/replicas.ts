@@ -1,5 +1,5 @@
 import type { ReasonCase } from '../../../../support/reason-case.js';
-import { fault, judged, killed, status } from '../../../checkers/replicas/reports.js';
+import { fault, judged, killed, status } from '../../../checkers/nodes/status/reports.js';
 
 const checks =
   (...given: Parameters<typeof judged>) =>

@@ -1,11 +1,11 @@
 import { executeRun, loadCatalogue, type RunOptions, runOptions } from 'assay';
 import { realTimersCheck } from '../../../../../src/backends/sim/real-timers.js';
-import { checkEvents } from '../../../../../src/checkers/check-events.js';
-import { crashChecker } from '../../../../../src/checkers/crashes.js';
-import { afterFinalReads } from '../../../../../src/checkers/guarantees/after-final-reads.js';
-import { guarantee } from '../../../../../src/checkers/guarantees/checker.js';
-import { drainedQueue } from '../../../../../src/checkers/guarantees/drained-queue.js';
+import { checkEvents } from '../../../../../src/checkers/common/check-events.js';
+import { afterFinalReads } from '../../../../../src/checkers/history/guarantees/after-final-reads.js';
+import { guarantee } from '../../../../../src/checkers/history/guarantees/checker.js';
+import { drainedQueue } from '../../../../../src/checkers/history/guarantees/drained-queue.js';
 import { type AvailabilityOptions, availability } from '../../../../../src/checkers/liveness/availability.js';
+import { crashChecker } from '../../../../../src/checkers/nodes/crashes/crashes.js';
 import { BRIEF_RUN } from '../../../../../src/consensus/mutants/raft/triggers.js';
 import type { Checker, CheckResult } from '../../../../../src/core/contracts/checker.js';
 import type { System } from '../../../../../src/core/contracts/system.js';

@@ -1,4 +1,4 @@
-import { checkEvents } from '../../../../../src/checkers/check-events.js';
+import { checkEvents } from '../../../../../src/checkers/common/check-events.js';
 import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
 import type { WorkloadRun } from '../../../../../src/core/contracts/workload.js';
 import type { Operation, Outcome, RunEvent } from '../../../../../src/core/history/events.js';

@@ -1,4 +1,0 @@
-// `assay/linearizability-checker`: the checkers that need neither Node nor the rest of Assay.
-export * from './linearizability-checker/index.js';
-export type { WeakerModelResult } from './weaker-models/result.js';
-export { describeWeakerModels, weakerModels } from './weaker-models/weaker-models.js';
