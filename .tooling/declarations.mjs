@@ -1,21 +1,34 @@
-// Writes the package's types into `dist/`: the declarations of its `exports`, and those that they import. `tsc` would
-// write one for every source, and users can reach few of them.
-import { dirname, resolve } from 'node:path';
-import ts from 'typescript';
+// Writes the package's types into `dist/`: the declarations of its `exports`, and those that they import. `tsc` writes one
+// for every source, and users can reach few of them.
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { execaNode } from 'execa';
 import { PUBLIC_MODULES } from './modules.mjs';
 
-const { config } = ts.readConfigFile('tsconfig.json', ts.sys.readFile);
-const { options } = ts.parseJsonConfigFileContent(config, ts.sys, resolve('.'), {}, resolve('tsconfig.json'));
-const needed = new Set(Object.values(PUBLIC_MODULES).map((file) => resolve(file)));
-const program = ts.createProgram([...needed], { ...options, allowJs: false, noCheck: true, emitDeclarationOnly: true });
+const IMPORT = /(?:from |import ?\(?)['"](\.\S+?)\.js['"]/g;
+const sources = Object.values(PUBLIC_MODULES);
+const all = mkdtempSync('dist/declarations-');
+try {
+  const project = {
+    extends: resolve('tsconfig.json'),
+    compilerOptions: { allowJs: false, noCheck: true, emitDeclarationOnly: true, outDir: '.' },
+    include: [],
+    files: sources.map((file) => resolve(file)),
+  };
+  writeFileSync(join(all, 'tsconfig.json'), JSON.stringify(project));
+  // The compiler is a Go program. By default, collecting its garbage takes a third of its time.
+  await execaNode({
+    stdio: 'inherit',
+    env: { GOGC: '400' },
+  })`node_modules/typescript-7/bin/tsc --singleThreaded -p ${all}`;
 
-for (const file of needed) {
-  const source = program.getSourceFile(file);
-  if (source === undefined) throw new Error(`A declaration imports ${file}, which is no source of the package.`);
-  const { diagnostics } = program.emit(source, (path, text) => {
-    ts.sys.writeFile(path, text);
-    for (const { fileName } of ts.preProcessFile(text).importedFiles)
-      if (fileName.startsWith('.')) needed.add(resolve(dirname(file), fileName.replace(/\.js$/, '.ts')));
-  });
-  if (diagnostics.length > 0) throw new Error(ts.formatDiagnostics(diagnostics, ts.createCompilerHost(options)));
+  const needed = new Set(sources.map((file) => join(file).replace(/\.ts$/, '.d.ts')));
+  for (const file of needed) {
+    cpSync(join(all, file), join('dist', file));
+    // The examples in comments have imports too.
+    const code = readFileSync(join(all, file), 'utf8').replace(/^ *\/?\*.*/gm, '');
+    for (const [, module] of code.matchAll(IMPORT)) needed.add(join(dirname(file), `${module}.d.ts`));
+  }
+} finally {
+  rmSync(all, { recursive: true });
 }

@@ -36,7 +36,7 @@ const USES = [
   [/^src\/systems\/plugin\/index\.ts$/],
   [/^src\/cli\/program\.ts$/],
   [/^src\/cli\/commands\/check\.ts$/],
-  [/^src\/checkers\/standalone\.ts$/],
+  [/^src\/checkers\/linearizability-checker\/standalone\.ts$/],
   [/^src\/cli\/commands\/spec\.ts$/],
   [/^src\/cli\/commands\/(report|serve)\.ts$/],
   // A module awaits their import while it loads. In one chunk with them, it would wait for itself.
