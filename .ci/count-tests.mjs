@@ -24,6 +24,6 @@ const failures = testResults
 append('failures', failures.slice(0, 40));
 append(
   'file-times',
-  testResults.map(({ name, startTime, endTime }) => `${Math.round((endTime - startTime) / 1000)} ${relative('.', name)}`),
+  testResults.map(({ name, startTime, endTime }) => `${((endTime - startTime) / 1000).toFixed(1)} ${relative('.', name)}`),
 );
 console.log(numPassedTests, failures.length, numPendingTests + numTodoTests);

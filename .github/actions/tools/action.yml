@@ -1,5 +1,5 @@
 name: Pinned tools
-description: Installs Go, the tools that judge formats and Debian 12's Raft libraries, in place of the runner's own versions.
+description: Installs Go, Node 24, the tools that judge formats and Debian 12's Raft libraries, in place of the runner's own versions.
 runs:
   using: composite
   steps:
