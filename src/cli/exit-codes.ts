@@ -61,7 +61,7 @@ export function exitCodeOfRun(run: {
  * @param error what went wrong beside its runs
  */
 export function exitCodeOfCampaign(campaign: CampaignRecord, error?: unknown): ExitCode {
-  const { finished, tally = [], hunt } = campaign;
+  const { finished, tally, hunt } = campaign;
   const verdict = verdictForCi(campaign);
   if (error !== undefined && verdict !== 'invalid') return exitCodeOfError(error);
   const hasFailed = !hunt && tally.some(({ reason, role }) => reason === 'harness' && role !== 'replaced');

@@ -2,27 +2,11 @@ import { existsSync } from 'node:fs';
 import { AssayError } from '../core/kernel/errors.js';
 import { kindOf } from '../results/report/campaign/kind.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../results/store/campaign-record.js';
-import { readCampaign } from '../results/store/open-campaign.js';
-import {
-  EXPLORATION_FILE,
-  HUNT_FILE,
-  type ResultKind,
-  type ResultsStore,
-  type RunFolder,
-} from '../results/store/results.js';
+import { CAMPAIGN_RECORD_FILES, readCampaign } from '../results/store/open-campaign.js';
+import type { ResultKind, ResultsStore, RunFolder } from '../results/store/results.js';
 import { shortPath } from './output/print-checks.js';
 
 export const CAMPAIGN_KIND: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
-
-/**
- * The files by which a campaign's folder is recognised. Hunts and explorations of older versions have no campaign
- * record, only their own file.
- */
-const RECORDS = [
-  { file: CAMPAIGN_FILES.json, what: (file: string) => phraseOf(readCampaign(file)) },
-  { file: HUNT_FILE, what: () => 'a hunt' },
-  { file: EXPLORATION_FILE, what: () => 'an exploration' },
-];
 
 function phraseOf(campaign: CampaignRecord): string {
   return `${campaign.shard ? 'a shard of ' : ''}${kindOf(campaign).phrase}`;
@@ -37,12 +21,12 @@ export function namedCampaign(
   store: ResultsStore,
   name: string,
 ): { readonly folder: RunFolder; readonly what: string; readonly where: string } | undefined {
-  for (const { file, what } of RECORDS) {
+  for (const file of CAMPAIGN_RECORD_FILES) {
     try {
       const folder = store.open(name, { ...CAMPAIGN_KIND, file });
       const page = folder.file(CAMPAIGN_FILES.html);
       const where = `Its result is in ${shortPath(existsSync(page) ? page : folder.file(file))}.`;
-      return { folder, what: what(folder.file(file)), where };
+      return { folder, what: phraseOf(readCampaign(folder.file(file))), where };
     } catch (error) {
       if (!(error instanceof AssayError)) throw error;
     }

@@ -198,7 +198,7 @@ async function bugsOf(
 
 /** @param told the violations that have been told. The record lacks those of runs in progress. */
 function describeSearch(record: CampaignRecord, told: number, wallMs: number): string {
-  const { tally = [], hunt, known } = record;
+  const { tally, hunt, known } = record;
   const failures = byCause(record).length || told;
   const found = failures > 0 ? `${count(failures, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));

@@ -3,7 +3,6 @@ import { unusedInputNote } from '../core/kernel/notes.js';
 import { printable } from '../core/kernel/printable.js';
 import { hideSecrets } from '../core/secrets/hide-secrets.js';
 import { colours, showsColours } from '../results/report/terminal-colours.js';
-import { withoutNpxDownload } from '../results/words/stored-command.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
 import { docsHintForError } from './docs/hints.js';
 import { EXIT, exitCodeOfError } from './exit-codes.js';
@@ -147,7 +146,7 @@ export class Session {
 }
 
 function lineOf(text: string): string {
-  return printable(`${withoutNpxDownload(text)}\n`, showsColours() ? 'styled' : 'plain');
+  return printable(`${text}\n`, showsColours() ? 'styled' : 'plain');
 }
 
 function stackOf(error: unknown): string {

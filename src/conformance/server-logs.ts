@@ -79,8 +79,8 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   }
   const steps = groups.reduce((sum, group) => sum + group.steps.length, 0);
   if (steps === 0 && cutOff.length === 0) {
-    const summary = `Not checked: the \`logSteps\` of system ${system.name} found no step in the servers' logs. Check its patterns and the servers' log level.`;
-    return { ...common, verdict: 'unknown', reason: 'undecided', summary, facts };
+    const lacks = `the \`logSteps\` of system ${system.name} found no step in the servers' logs. Check its patterns and the servers' log level.`;
+    return { ...common, verdict: 'unknown', reason: 'undecided', summary: `Not checked: ${lacks}`, lacks, facts };
   }
   if (verdict === 'unknown') {
     const summary = `The servers' logs contain too little information to check them against Raft's specification.${missing}`;

@@ -41,7 +41,7 @@ describe('an archive', () => {
     ['no valid size', {}, [{ name: 'less', type: 'directory', pax: { size: '-9' } } as Headers]],
     ['the limit is 4096.0 MiB', { bytes: 2 ** 33 }, []],
     ['has programs for s390', { architecture: 's390' }, []],
-    ['Upgrade Assay', { format: 2 }, []],
+    ['Upgrade Assay', { format: 3 }, []],
   ])('is refused with "%s" (%#)', async (message, fields, entries) => {
     writeFileSync(victim, 'untouched');
     writeFileSync(join(folder, 'bad.tgz'), await archiveOf(fields, entries));

@@ -70,7 +70,7 @@ describe.skipIf(isSkipped)('a broken assertion', () => {
       const project = found.copy();
       const file = project.path(project.schedule);
       const text = readFileSync(file, 'utf8').replace(/("revision": ?)\d+/g, (_, name) => `${name}31`);
-      writeFileSync(file, text.replace('"format": 1,', '"format": 1, "thrifty": true, "pinsHost": true,'));
+      writeFileSync(file, text.replace('"format": 2,', '"format": 1, "thrifty": true, "pinsHost": true,'));
       return project;
     }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { huntFileSchema } from '../../src/campaign/strategies/hunt/hunt-file.js';
+import { huntFileSchema } from '../../src/results/store/search-files.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { huntFileSchema } from '../../src/campaign/strategies/hunt/hunt-file.js';
+import { huntFileSchema } from '../../src/results/store/search-files.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';

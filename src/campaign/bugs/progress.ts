@@ -52,7 +52,7 @@ export function progressOf(memory: HuntMemory, record: CampaignRecord, log: Nigh
 /** Each group of scenarios gets only its share of the time, so the slowest group decides. Undefined without runs. */
 function timeForRest(
   { played }: HuntMemory,
-  { search, tally = [] }: CampaignRecord,
+  { search, tally }: CampaignRecord,
   { scenarios, cpuMs }: NightLog,
   standard: readonly string[],
 ): number | undefined {

@@ -19,7 +19,7 @@ export interface MemoryUpdate {
 export function memoryUpdateOf(folder: string, record: CampaignRecord): MemoryUpdate | undefined {
   const log = record.hunt?.night;
   // A night without any verdict, as with a broken build, would make all that others have reached look lost.
-  const judged = countRuns(record.tally ?? [], ({ verdict }) => verdict !== 'unknown');
+  const judged = countRuns(record.tally, ({ verdict }) => verdict !== 'unknown');
   if (!log || log.isReadOnly || judged === 0) return undefined;
   const guarded = <Result>(act: () => Result): Result | undefined => {
     try {

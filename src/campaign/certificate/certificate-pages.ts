@@ -1,8 +1,9 @@
+import { hasUnhashedWords, unhashedText } from './format-1/pages.js';
+import type { StoredCertificate } from './format-1/schema.js';
 import { renderCertificateHtml, renderCertificateText } from './render-certificate.js';
 import { sha256 } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate } from './schema.js';
 import { signerOf } from './seal.js';
-import { hasUnhashedWords, unhashedText } from './unhashed-pages.js';
 
 /** Renderers of a certificate's human-readable pages, by file name. */
 export const CERTIFICATE_PAGES: Readonly<Record<string, (certificate: Certificate) => string>> = {
@@ -26,7 +27,11 @@ export function hashPages(certificate: Certificate): Record<string, string> {
  * Compares a page with its certificate. Certificates from older versions of Assay have no page hashes. For those, the
  * page's text is compared with what those versions wrote, which leaves the HTML's style sheet unchecked.
  */
-export function comparePage(certificate: Certificate, name: string, bytes: Buffer): 'same' | 'same words' | 'changed' {
+export function comparePage(
+  certificate: StoredCertificate,
+  name: string,
+  bytes: Buffer,
+): 'same' | 'same words' | 'changed' {
   const { pages, digest } = certificate;
   if (pages !== undefined) {
     // Decode as Latin-1, which round-trips every byte.

@@ -7,9 +7,8 @@ import { caveatsSchema } from '../../results/store/caveats.js';
 import { suiteSchema } from '../../results/store/suite.js';
 import { testedBuildSchema } from '../../results/store/tested.js';
 import { causesOf } from '../../results/verdict/causes.js';
-import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../../results/verdict/status-alone.js';
-import { byVerdict, countRuns, tallyRowOf } from '../../results/verdict/tally.js';
+import { byVerdict, countRuns } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
 import { describeUnavailable } from '../../results/words/describe-result.js';
@@ -21,16 +20,10 @@ import type { Certificate } from './schema.js';
 /**
  * The parts of a certificate that are derived from the campaign's record alone. Verification compares them with the
  * record.
- *
- * @param hasBackends false for a certificate of an older version, which has the operations and faults of the listed runs
  */
-export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true) {
-  const { runs, reach, tally } = campaign;
-  // If the record has no tally, the certificate counts only the listed runs.
-  const counted = tally ?? runs.map((run) => tallyRowOf(run, 'required'));
-  const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(
-    hasBackends ? judgedRuns(campaign) : runs,
-  );
+export function certificateFactsOf(campaign: CampaignRecord) {
+  const { reach, tally } = campaign;
+  const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(judgedRuns(campaign));
   const never = reach?.classes.filter(({ times }) => times === 0).map(({ name }) => name) ?? [];
   return {
     system: campaign.system,
@@ -38,12 +31,12 @@ export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true)
     campaign: campaign.id,
     command: campaign.command,
     startedAt: campaign.startedAt,
-    totals: { runs: countRuns(counted), ...byVerdict(counted), operations, acknowledged, acknowledgedUnderFaults },
-    tally: tally?.map(({ verdict, role, runs, reason, checker }) => ({ verdict, role, runs, reason, checker })),
-    backends: hasBackends ? sumByBackend(campaign) : undefined,
+    totals: { runs: countRuns(tally), ...byVerdict(tally), operations, acknowledged, acknowledgedUnderFaults },
+    tally: tally.map(({ verdict, role, runs, reason, checker }) => ({ verdict, role, runs, reason, checker })),
+    backends: sumByBackend(campaign),
     faults,
     // Parsing puts the fields in the order that they have when the record is read again.
-    excused: caveatsSchema.optional().parse(campaign.caveats),
+    excused: caveatsSchema.parse(campaign.caveats),
     coverage: reach && {
       reached: reach.classes.length - never.length,
       of: reach.classes.length,
@@ -110,7 +103,7 @@ export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
     ...(campaign.build?.isPartial
       ? ['An earlier version of Assay made some runs. The build and the options are those of the other runs.']
       : []),
-    ...describeCampaignCaveats(caveatsOf(campaign), propertiesOfCampaign(campaign)),
+    ...describeCampaignCaveats(campaign.caveats, propertiesOfCampaign(campaign)),
     ...(limits ? [limits] : []),
   ];
 }

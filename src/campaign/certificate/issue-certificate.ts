@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { hasCertificate } from '../../results/report/campaign/kind.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
+import { FORMATS } from '../../results/store/formats.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
 import { reportedRunsOf } from '../../results/verdict/reported-runs.js';
@@ -65,7 +66,7 @@ export async function issueCertificate(
   const caveats = caveatsOfCampaign(campaign);
   const properties = propertiesOfCampaign(campaign);
   const content: CertificateContent = {
-    format: 1,
+    format: FORMATS.certificate,
     system,
     verdict,
     statement: summarySentenceOf(campaign),

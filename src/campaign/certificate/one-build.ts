@@ -12,7 +12,7 @@ import type { TestedBuild } from '../../results/store/tested.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { WHOLE_PROGRAM_PREFIX } from './current-build.js';
-import { describeMixedBuilds, readRunRecords } from './older-builds.js';
+import { describeMixedBuilds, readRunRecords } from './format-1/builds.js';
 
 const RULE = 'A certificate is of one build and one adapter.';
 const MOST_NAMES = 4;

@@ -16,7 +16,7 @@ import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../../results/store/caveats.js';
 import type { PropertyRow } from '../../results/store/properties.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
-import { describeReported, type ReportedRun } from '../../results/verdict/reported-runs.js';
+import { describeReported } from '../../results/verdict/reported-runs.js';
 import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
 import { caseLines, SUITE_HEADING } from '../../results/words/describe-suite.js';
@@ -38,7 +38,7 @@ const HOW_TO_VERIFY =
 
 /** Renders the certificate as plain text, for an email or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
-  const { caveats = [], faults, failures = [] } = certificate;
+  const { caveats = [], faults, failures } = certificate;
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
   const lines = [
@@ -61,7 +61,7 @@ export function renderCertificateText(certificate: Certificate): string {
     '',
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
-    ...(certificate.excused?.counts.length
+    ...(certificate.excused.counts.length
       ? ['', 'What the verdict leaves out', ...caveatLines(certificate.excused, certificate.properties ?? [])]
       : []),
     ...textSection('The properties in detail', certificate.properties?.flatMap(definitionLines) ?? []),
@@ -217,7 +217,7 @@ function rowsOf(certificate: Certificate): Row[] {
     ['Campaign', certificate.campaign],
     ['Started', certificate.startedAt],
     ['Runs', verdicts],
-    ...unknownRows(tally ?? []).map((row): Row => ['Unknown', `${describeUnknownRuns(row)}: ${describeEffect(row)}`]),
+    ...unknownRows(tally).map((row): Row => ['Unknown', `${describeUnknownRuns(row)}: ${describeEffect(row)}`]),
     [
       'Operations',
       `${grouped(totals.operations)}, of which ${grouped(totals.acknowledged)} were acknowledged, ${grouped(totals.acknowledgedUnderFaults)} under faults`,
@@ -236,9 +236,8 @@ function rowsOf(certificate: Certificate): Row[] {
   return rows.filter((row): row is Row => row[1] !== undefined);
 }
 
-/** Only old certificates lack titles and verdicts, and pages are rendered only when a certificate is issued. */
 function storedRuns({ runs, replaced = [], examples = [] }: Certificate) {
-  return [...runs, ...replaced, ...examples] as (Omit<ReportedRun, 'runId'> & { id: string })[];
+  return [...runs, ...replaced, ...examples];
 }
 
 function isEveryRunListed(certificate: Certificate): boolean {

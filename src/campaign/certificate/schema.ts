@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { UNKNOWN_REASONS } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
+import { FORMATS } from '../../results/store/formats.js';
 import { propertyRowSchema } from '../../results/store/properties.js';
 import { suiteSchema } from '../../results/store/suite.js';
 import { testedBuildSchema, testedOptionsSchema } from '../../results/store/tested.js';
@@ -18,7 +19,7 @@ const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
 const countSchema = z.number().int().nonnegative();
 const filesSchema = z.record(z.string(), sha256Schema);
 
-const runFolderSchema = z.object({
+export const runFolderSchema = z.object({
   id: z.string().describe("Name of the run's folder, which is next to the campaign's folder."),
   files: filesSchema.describe('SHA-256 of each file except the report.'),
   report: sha256Schema
@@ -27,22 +28,22 @@ const runFolderSchema = z.object({
 });
 
 const otherRunSchema = runFolderSchema.extend({
-  title: z.string().optional().describe('Absent in certificates of older versions, as `verdict` and `seed` are.'),
-  verdict: verdictSchema.optional(),
+  title: z.string(),
+  verdict: verdictSchema,
   seed: countSchema.optional(),
 });
 
 /** `results/certificate.schema.json` is generated from this schema with `npm run docs`. */
 export const certificateSchema = z
   .object({
-    format: z.literal(1).describe('Version of this format.'),
+    format: z.literal(FORMATS.certificate).describe('Version of this format.'),
     system: z.string(),
     verdict: verdictSchema,
     statement: z.string().describe('What was found, in how many runs and operations.'),
     meaning: z.string().describe('The limits of this verdict.'),
     subject: z.string().optional().describe('The system with the options that it was given.'),
-    advice: z.string().optional().describe('What to conclude for a release. Absent in certificates of older versions.'),
-    profile: z.string().optional().describe('How much testing was required. Absent in certificates of older versions.'),
+    advice: z.string().optional().describe('What to conclude for a release.'),
+    profile: z.string().describe('How much testing was required.'),
     failures: z
       .array(
         z.object({
@@ -53,17 +54,9 @@ export const certificateSchema = z
           isKnown: z.boolean().optional().describe('Whether the failure was accepted as known.'),
         }),
       )
-      .optional()
-      .describe('The most frequent first, and known failures last. Absent in certificates of older versions.'),
-    properties: z
-      .array(propertyRowSchema)
-      .optional()
-      .describe('What holds, and on how much evidence. Absent in certificates of older versions.'),
-    conformance: suiteSchema
-      .optional()
-      .describe(
-        'The cases of the conformance suite. Only for quorum protocols, and absent in certificates of older versions.',
-      ),
+      .describe('The most frequent first, and known failures last.'),
+    properties: z.array(propertyRowSchema).optional().describe('What holds, and on how much evidence.'),
+    conformance: suiteSchema.optional().describe('The cases of the conformance suite. Only for quorum protocols.'),
     caveats: z
       .array(z.string())
       .optional()
@@ -80,14 +73,12 @@ export const certificateSchema = z
       ),
     totals: z.object({
       runs: countSchema.describe(
-        'Total number of runs. It includes `runs`, `replaced`, `examples`, and short randomized runs that left no folder. If `tally` is absent, it includes only `runs`.',
+        'Total number of runs. It includes `runs`, `replaced`, `examples`, and short randomized runs that left no folder.',
       ),
       valid: countSchema.describe('Number of valid runs.'),
       invalid: countSchema.describe('Number of runs with a violation.'),
       unknown: countSchema.describe('Number of inconclusive runs. A valid campaign may have some: `tally` says why.'),
-      operations: countSchema.describe(
-        'Operations of the valid and invalid runs. If `backends` is absent, only the runs in `runs` are counted.',
-      ),
+      operations: countSchema.describe('Operations of the valid and invalid runs.'),
       acknowledged: countSchema.describe('Number of operations that succeeded.'),
       acknowledgedUnderFaults: countSchema.describe('Number of operations that succeeded while a fault was active.'),
     }),
@@ -105,8 +96,7 @@ export const certificateSchema = z
           checker: z.string().optional().describe('The checker that reported this reason.'),
         }),
       )
-      .optional()
-      .describe('Every run that was made, by verdict and reason. Absent in certificates of older versions.'),
+      .describe('Every run that was made, by verdict and reason.'),
     backends: z
       .array(
         z.object({
@@ -117,11 +107,8 @@ export const certificateSchema = z
           faults: countSchema,
         }),
       )
-      .optional()
       .describe("Each backend's share of `totals`, and of the confirmed faults."),
-    excused: caveatsSchema
-      .optional()
-      .describe('Findings not counted as violations, warnings and skipped checks, over all runs.'),
+    excused: caveatsSchema.describe('Findings not counted as violations, warnings and skipped checks, over all runs.'),
     faults: z
       .array(z.object({ kind: z.string(), injected: countSchema, confirmed: countSchema, acknowledged: countSchema }))
       .describe(
@@ -157,9 +144,7 @@ export const certificateSchema = z
     usersPlugins: usersPluginsSchema.describe(
       "The systems, workloads, nemeses and scenarios that the campaign loaded from the user's plugins.",
     ),
-    build: testedBuildSchema
-      .optional()
-      .describe('The one build and adapter that all runs had. Absent in certificates of older versions.'),
+    build: testedBuildSchema.optional().describe('The one build and adapter that all runs had.'),
     options: z
       .array(
         z.object({

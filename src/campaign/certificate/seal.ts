@@ -1,13 +1,18 @@
 import { type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
+import { refuseNewerFormat } from '../../results/store/formats.js';
 import { parseRecord } from '../../results/store/parse-record.js';
+import { type StoredCertificate, storedCertificateSchema } from './format-1/schema.js';
 import { fingerprint, formatPublicKey, parsePublicLine } from './keys.js';
 import { sha256 } from './run-files.js';
-import { type Certificate, type CertificateContent, certificateSchema } from './schema.js';
+import type { Certificate } from './schema.js';
 
 /** Adds the digest and, with a key, the signature. */
-export function seal(content: CertificateContent, privateKey?: KeyObject): Certificate {
+export function seal<Content extends object>(
+  content: Content,
+  privateKey?: KeyObject,
+): Content & Pick<Certificate, 'digest' | 'signature'> {
   const digest = digestOf(content);
   if (privateKey === undefined) return { ...content, digest };
   const value = sign(null, signedText(digest), privateKey).toString('hex');
@@ -15,17 +20,18 @@ export function seal(content: CertificateContent, privateKey?: KeyObject): Certi
 }
 
 /** The canonical text of `certificate.json`. The same values in any other formatting count as a change. */
-export function certificateText(certificate: Certificate): string {
+export function certificateText(certificate: StoredCertificate): string {
   return `${JSON.stringify(certificate, null, 2)}\n`;
 }
 
 /** The fingerprint of the key that signed the certificate, or "nobody". */
-export function signerOf({ signature }: Certificate): string {
+export function signerOf({ signature }: StoredCertificate): string {
   return signature ? fingerprint(parsePublicLine(signature.publicKey)) : 'nobody';
 }
 
 export interface CheckedCertificate {
-  readonly certificate: Certificate;
+  /** As it was issued, because its digest and its pages cover that. */
+  readonly certificate: StoredCertificate;
   /** What is wrong with the certificate itself, each in a sentence. */
   readonly changes: readonly string[];
   /** The key that signed the certificate. Undefined if there is no signature, if it does not verify, or if the certificate was changed. */
@@ -53,15 +59,17 @@ export function openSeal(file: string, bytes: Buffer): CheckedCertificate {
   return { certificate: document, changes, signer: changes.length === 0 ? signer : undefined };
 }
 
-function parse(file: string, bytes: Buffer): Certificate {
+function parse(file: string, bytes: Buffer): StoredCertificate {
+  let document: unknown;
   try {
-    const document: unknown = parseRecord(bytes.toString('utf8'));
-    certificateSchema.parse(document);
+    document = parseRecord(bytes.toString('utf8'));
+    storedCertificateSchema.parse(document);
     // Throws if the indented text would be longer than a string can be.
-    certificateText(document as Certificate);
+    certificateText(document as StoredCertificate);
     // Return the original, because the schema's output drops unknown fields and the digest must cover them.
-    return document as Certificate;
+    return document as StoredCertificate;
   } catch (error) {
+    refuseNewerFormat(file, document, 'certificate');
     throw new AssayError(
       'bad-file',
       `${file} is not a certificate, or is damaged: ${messageOf(error)}`,
@@ -71,7 +79,7 @@ function parse(file: string, bytes: Buffer): Certificate {
   }
 }
 
-function digestOf(content: CertificateContent): string {
+function digestOf(content: object): string {
   return sha256(JSON.stringify(content, null, 2));
 }
 

@@ -5,9 +5,9 @@ import type { Verdict } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { VerificationFindings } from './findings.js';
+import { checkOneBuild } from './format-1/builds.js';
+import type { StoredCertificate } from './format-1/schema.js';
 import { fingerprint } from './keys.js';
-import { checkOneBuild } from './older-builds.js';
-import type { Certificate } from './schema.js';
 import { openSeal } from './seal.js';
 import { checkFiles, checkPages } from './verify-files.js';
 import { checkVerdicts, type JudgingOptions } from './verify-verdicts.js';
@@ -30,7 +30,7 @@ export interface Verification extends VerificationFindings {
   readonly intact: Verdict;
   /** Whether the given public key has signed the certificate as it is now. If not, anyone could have written it. */
   readonly isIssuerVerified: boolean;
-  readonly certificate: Certificate;
+  readonly certificate: StoredCertificate;
   /** Ids of the runs that were not judged again, because the catalogue lacks one of their plugins. */
   readonly withoutPlugins: readonly string[];
 }
@@ -98,7 +98,7 @@ function readBytes(file: string): Buffer {
 }
 
 function checkSigner(
-  certificate: Certificate,
+  certificate: StoredCertificate,
   signer: KeyObject | undefined,
   expected: KeyObject | undefined,
   { changes, leftOut }: VerificationFindings,

@@ -12,15 +12,17 @@ import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { KNOWN_FAILURES_FILE, knownFailuresText } from '../../results/store/known-failures.js';
 import { readCampaign } from '../../results/store/open-campaign.js';
 import { REPORT_FILE } from '../../results/store/results.js';
+import { withoutNpxDownload } from '../../results/store/upgrade/values.js';
 import { suggestedKnownEntries } from '../../results/verdict/known.js';
 import { CERTIFICATE_PAGES, comparePage } from './certificate-pages.js';
-import { certificateFactsOf } from './describe-campaign.js';
 import type { VerificationFindings } from './findings.js';
+import { factsAsIssued } from './format-1/facts.js';
+import type { StoredCertificate } from './format-1/schema.js';
 import { filesIn, hashFiles } from './run-files.js';
-import { CERTIFICATE_FILES, type Certificate, type CertifiedFolder, type CertifiedRun } from './schema.js';
+import { CERTIFICATE_FILES, type CertifiedFolder, type CertifiedRun } from './schema.js';
 
 /** Compares the certificate's pages in `folder` with the certificate. */
-export function checkPages(certificate: Certificate, folder: string, remarks: VerificationFindings): void {
+export function checkPages(certificate: StoredCertificate, folder: string, remarks: VerificationFindings): void {
   const same: string[] = [];
   for (const name of Object.keys(CERTIFICATE_PAGES).filter((each) => isFile(join(folder, each)))) {
     const comparison = comparePage(certificate, name, readFileSync(join(folder, name)));
@@ -42,7 +44,7 @@ const NO_HASH = 'An earlier version of Assay issued the certificate, so it has n
  * @returns the runs whose evidence is as it was certified
  */
 export async function checkFiles(
-  certificate: Certificate,
+  certificate: StoredCertificate,
   folder: string,
   remarks: VerificationFindings,
 ): Promise<CertifiedRun[]> {
@@ -71,7 +73,7 @@ class ResultFiles {
     private readonly remarks: VerificationFindings,
   ) {}
 
-  async checkCampaign({ files, pages = {} }: Certificate, folder: string): Promise<void> {
+  async checkCampaign({ files, pages = {} }: StoredCertificate, folder: string): Promise<void> {
     const names: readonly string[] = [...Object.values(CAMPAIGN_FILES), LCOV_FILE];
     const found = await hashFiles(folder, names);
     const same: string[] = [];
@@ -185,7 +187,7 @@ function unchanged(names: readonly string[]): string {
 }
 
 /** Compares the certificate with the campaign's record, value by value. */
-function compareWithRecord(certificate: Certificate, folder: string, { changes }: VerificationFindings): void {
+function compareWithRecord(certificate: StoredCertificate, folder: string, { changes }: VerificationFindings): void {
   let campaign: CampaignRecord;
   try {
     campaign = readCampaign(join(folder, CAMPAIGN_FILES.json));
@@ -193,9 +195,9 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
     changes.push(`${messageOf(error)}.`);
     return;
   }
-  const facts = certificateFactsOf(campaign, certificate.backends !== undefined);
+  const { facts, properties = [] } = factsAsIssued(certificate, campaign, join(folder, CAMPAIGN_FILES.json));
   for (const name of Object.keys(facts) as (keyof typeof facts)[]) {
-    const [certified, recorded] = [certificate[name], facts[name]].map((value) => JSON.stringify(value));
+    const [certified, recorded] = [certificate[name], facts[name]].map(textOf);
     if (certified === recorded) continue;
     changes.push(
       `${name}: the certificate has ${short(certified)}, but ${CAMPAIGN_FILES.json} has ${short(recorded)}.`,
@@ -207,14 +209,14 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
   // Another version may group the runs differently, so only each failure's example is compared.
   for (const { runId, headline, isKnown = false } of failures) {
     const run = campaign.runs.find((each) => each.runId === runId && each.verdict === 'invalid');
-    if (run?.headline !== headline || Boolean(run.isKnown) !== isKnown)
+    if (!run || textOf(run.headline) !== textOf(headline) || Boolean(run.isKnown) !== isKnown)
       changes.push(`failures: the certificate and ${CAMPAIGN_FILES.json} differ on ${short(runId)}.`);
   }
   // Only the counts are compared, because another version may word a row differently.
-  const names = [...(certificate.properties ?? []), ...(campaign.properties ?? []).filter(({ runs }) => runs.broken)];
+  const names = [...(certificate.properties ?? []), ...properties.filter(({ runs }) => runs.broken)];
   for (const name of new Set(names.map((each) => each.name))) {
     const row = certificate.properties?.find((each) => each.name === name);
-    const { runs = {}, evidence = {} } = campaign.properties?.find((each) => each.name === name) ?? {};
+    const { runs = {}, evidence = {} } = properties.find((each) => each.name === name) ?? {};
     const isTrue = runs.broken
       ? row?.status === 'broken'
       : row?.status !== 'holds' || (runs.held && !runs.undecided && !casesLackingFor(name, campaign));
@@ -232,6 +234,11 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
   for (const run of recorded) {
     if (!certified.has(run)) changes.push(`${CAMPAIGN_FILES.json} has "${run}", but the certificate does not.`);
   }
+}
+
+/** The record's commands were upgraded when it was read. */
+function textOf(value: unknown): string | undefined {
+  return value === undefined ? undefined : withoutNpxDownload(JSON.stringify(value));
 }
 
 function short(text = 'nothing'): string {

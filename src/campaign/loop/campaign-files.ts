@@ -5,6 +5,8 @@ import { renderLcov } from '../../results/report/lcov.js';
 import { renderSummary } from '../../results/report/summary-markdown.js';
 import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../../results/store/campaign-record.js';
+import { NO_CAVEATS } from '../../results/store/caveats.js';
+import { FORMATS } from '../../results/store/formats.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { KNOWN_FAILURES_FILE, knownFailuresText } from '../../results/store/known-failures.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../../results/store/results.js';
@@ -39,12 +41,14 @@ export function createCampaign(
   const part = shard ? `-shard-${shard.index}-of-${shard.of}` : '';
   const folder = store.create(`${timeStamp(startedAt)}-${what}-${seed}${part}`);
   const empty = {
-    format: 1 as const,
+    format: FORMATS.campaign,
     id: '',
     finished: false,
     wallMs: 0,
     verdict: 'unknown' as const,
+    tally: [],
     runs: [],
+    caveats: NO_CAVEATS,
     leftOut: [],
   };
   return { folder, record: { ...empty, ...frame, id: folder.id, startedAt: startedAt.toISOString() } };
@@ -53,7 +57,7 @@ export function createCampaign(
 /** The record with the verdict of the runs so far. */
 export function judgeCampaign(draft: CampaignRecord, rules: CampaignRules, store: ResultsStore): CampaignRecord {
   const { evidence: _, since: __, ...counted } = inPlannedOrder(draft);
-  const tally = draft.search ? (draft.tally ?? []) : tallyOfLists(counted);
+  const tally = draft.search ? draft.tally : tallyOfLists(counted);
   const { progress, ...standard } = rules.conclude({ ...counted, tally });
   // A second try is judged in place of its first.
   const judged = tally.filter(({ role, verdict }) => role !== 'replaced' || verdict !== 'unknown');
@@ -120,7 +124,7 @@ export async function finishCampaign(
   await explainFailures(draft, store, signal);
   const record = writeCampaign(folder, draft, rules, store);
   const [ofFirstBug] = record.bugs ? Object.values(runsOfUnaccepted(record.bugs)).flat() : [];
-  const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: undefined, varied: undefined });
+  const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: NO_CAVEATS, varied: undefined });
   for (const id of storedRunsOf(record)) if (!own.includes(id)) store.markAsExample(id);
   const offered = record.proof || record.bugs ? [] : suggestedKnownEntries(record);
   if (offered.length > 0) folder.write(KNOWN_FAILURES_FILE, knownFailuresText(offered));

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { runsServers } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { propertyCountsOf, sumOfProperties } from '../../results/properties/count.js';
+import { sumOfProperties } from '../../results/properties/count.js';
 import { joinTallies } from '../../results/store/assertion-tally.js';
 import { type CampaignRecord, linkedIdOf, type Shard, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
@@ -10,7 +10,7 @@ import { sumOfFileOperations } from '../../results/store/file-operations.js';
 import { joinCoverage } from '../../results/store/function-coverage.js';
 import type { RunFolder } from '../../results/store/results.js';
 import { countEpisodes } from '../../results/store/run-record.js';
-import { caveatsOf, sumOfCaveats } from '../../results/verdict/caveats.js';
+import { sumOfCaveats } from '../../results/verdict/caveats.js';
 import { verdictForCi } from '../../results/verdict/known.js';
 import { neverTakenInAll } from '../../results/verdict/never-taken.js';
 import { hasUnacceptedBug } from '../../results/verdict/with-bugs.js';
@@ -312,7 +312,7 @@ class Loop {
     const most = this.runsLeft;
     for (let request: RunRequest | undefined = first; request; ) {
       const { title } = request;
-      const prepared = { ...ledger.prepare(request), excused: caveatsOf(record).counts };
+      const prepared = { ...ledger.prepare(request), excused: record.caveats.counts };
       const onProgress = (progress: Progress): void => {
         this.timekeeper.advanced(prepared, progress);
         const number = ledger.made() + 1;
@@ -405,9 +405,9 @@ class Loop {
           if (run.stoppedBy === 'budget') turn.leaveOut?.();
           else this.budget.took(run.options, minWallMsOf(run), traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
-          record.properties = sumOfProperties([propertyCountsOf(record), run.properties ?? []]);
+          record.properties = sumOfProperties([record.properties ?? [], run.properties ?? []]);
           countKnownFailures(record, run);
-          if (run.caveats) record.caveats = sumOfCaveats([caveatsOf(record), run.caveats]);
+          if (run.caveats) record.caveats = sumOfCaveats([record.caveats, run.caveats]);
           this.wrongInput.count(run);
           ledger.count(run, replaced?.includes(run));
           this.deleteSpareExample(run);

@@ -1,10 +1,9 @@
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import type { ResultsStore } from '../../results/store/results.js';
-import { withoutNpxDownload } from '../../results/words/stored-command.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 
-/** Flags that are ignored when commands are compared. Older versions recorded them even if the user gave none. */
+/** Flags that are ignored when commands are compared. They only state defaults. */
 const DEFAULT_FLAGS: readonly string[] = [
   `concurrency ${RUN_DEFAULTS.concurrency}`,
   `rate ${RUN_DEFAULTS.rate}`,
@@ -24,7 +23,7 @@ export function earlierCampaign(store: ResultsStore, id: string, command: string
 }
 
 function essenceOf(command: string): string {
-  return withoutNpxDownload(command)
+  return command
     .split(' --')
     .filter((flag) => !/^(seed|(assay-)?calibration) /.test(flag) && !DEFAULT_FLAGS.includes(flag))
     .join(' --');

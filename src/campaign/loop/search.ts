@@ -1,29 +1,20 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import type { System } from '../../core/contracts/system.js';
-import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { calibrationText } from '../../results/store/calibration.js';
-import {
-  CAMPAIGN_FILES,
-  type CampaignRecord,
-  campaignRecordSchema,
-  type Shard,
-  storedRunsOf,
-  type TallyRow,
-} from '../../results/store/campaign-record.js';
+import { type CampaignRecord, type Shard, storedRunsOf } from '../../results/store/campaign-record.js';
 import { copyRun } from '../../results/store/copy-run.js';
 import type { NightLog } from '../../results/store/night-log.js';
-import { readCampaign } from '../../results/store/open-campaign.js';
-import { parseRecord } from '../../results/store/parse-record.js';
-import type { ResultKind, ResultsStore, RunFolder } from '../../results/store/results.js';
-import { type SearchChoices, searchChoicesSchema, searchSchema } from '../../results/store/strategy-states.js';
+import { campaignFileIn, readCampaign } from '../../results/store/open-campaign.js';
+import type { ResultKind, ResultsStore } from '../../results/store/results.js';
+import { searchFileSchema } from '../../results/store/search-files.js';
+import { type SearchChoices, searchChoicesSchema } from '../../results/store/strategy-states.js';
 import { byVerdict, countRuns } from '../../results/verdict/tally.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { usersSystem } from '../../run/catalogue/overridden-plugins.js';
 import { asCommandLineOptions, optionsAtDefault } from '../../run/catalogue/parse-options.js';
-import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import {
   commandLine,
   type Flag,
@@ -150,28 +141,11 @@ export function initialSearchRecord(
   };
 }
 
-/** The fields that hunts and explorations share in the output of `--json`, and in the files of older versions. */
-export const searchFileSchema = campaignRecordSchema
-  .pick({
-    format: true,
-    id: true,
-    system: true,
-    usersPlugins: true,
-    seed: true,
-    startedAt: true,
-    finished: true,
-    wallMs: true,
-    verdict: true,
-  })
-  .extend(searchSchema.pick({ systemOptions: true, nodes: true }).shape)
-  .extend({ runs: z.object({ valid: z.number().int(), invalid: z.number().int(), unknown: z.number().int() }) });
-
-type SearchFile = z.infer<typeof searchFileSchema>;
-
 export function searchFileOf(
   record: CampaignRecord,
-): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known' | 'caveats' | 'bugs'> {
-  const { tally = [], evidence, shard, search, known, caveats, bugs } = record;
+): z.infer<typeof searchFileSchema> &
+  Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known' | 'caveats' | 'bugs'> {
+  const { tally, evidence, shard, search, known, caveats, bugs } = record;
   return {
     ...searchFileSchema.parse({ ...record, ...search, runs: byVerdict(tally) }),
     tally,
@@ -184,45 +158,6 @@ export function searchFileOf(
 }
 
 /**
- * Converts a search file that an older version of Assay wrote into a campaign record.
- *
- * @param unknownReasons the unknown runs for which the file gives a reason. The other unknown runs had too little evidence.
- */
-export function campaignOfFile(
-  { runs, systemOptions, nodes, ...file }: SearchFile,
-  profile: string,
-  unknownReasons: readonly TallyRow[],
-): CampaignRecord {
-  const thin = {
-    reason: 'thin-evidence',
-    checker: 'evidence',
-    runs: runs.unknown - countRuns(unknownReasons),
-  } as const;
-  const tally: TallyRow[] = [
-    { verdict: 'valid', role: 'drawn', runs: runs.valid },
-    { verdict: 'invalid', role: 'drawn', runs: runs.invalid },
-    { verdict: 'unknown', role: 'drawn', ...thin },
-    ...unknownReasons,
-  ];
-  const search = { systemOptions, nodes, operations: 0, faults: 0 };
-  return {
-    ...file,
-    profile,
-    backends: [RUN_DEFAULTS.backend],
-    runs: [],
-    leftOut: [],
-    command: '',
-    search,
-    tally: tally.filter((row) => row.runs > 0),
-  };
-}
-
-export interface SearchKind extends ResultKind {
-  /** Reads the file of an older version. */
-  migrate(content: unknown): CampaignRecord;
-}
-
-/**
  * Finds the hunt or exploration to continue by its id, a prefix of its id, its folder, or `latest`. If it is in another
  * results folder, its runs are copied into the store, so that the new page can link to them.
  *
@@ -231,13 +166,13 @@ export interface SearchKind extends ResultKind {
  */
 export function earlierSearch(
   name: string,
-  kind: SearchKind,
+  kind: ResultKind,
   given: Omit<GivenForSearch, 'faults'> & { readonly shard?: Shard | undefined },
   { store, catalogue }: { readonly store: ResultsStore; readonly catalogue: Catalogue },
 ): CampaignRecord {
   const { noun } = kind;
   const folder = store.open(name, kind);
-  const record = readSearch(folder, kind);
+  const record = readCampaign(campaignFileIn(folder.path) as string);
   const wasUsers = record.usersPlugins !== undefined;
   const [isUsers] = usersSystem(given.system, catalogue).usersPlugins ?? [];
   if (given.system === record.system && (wasUsers ? !isUsers : isUsers?.replacesBuiltIn)) {
@@ -259,15 +194,4 @@ export function earlierSearch(
   }
   for (const runId of storedRunsOf(record)) copyRun(dirname(folder.path), runId, store);
   return record;
-}
-
-function readSearch(folder: RunFolder, kind: SearchKind): CampaignRecord {
-  if (existsSync(folder.file(CAMPAIGN_FILES.json))) return readCampaign(folder.file(CAMPAIGN_FILES.json));
-  const file = folder.file(kind.file);
-  try {
-    return kind.migrate(parseRecord(readFileSync(file, 'utf8')));
-  } catch (error) {
-    const message = `${file} is not a valid ${kind.noun} record: ${messageOf(error)}`;
-    throw new AssayError('bad-file', message, `Start a new ${kind.noun}.`, { cause: error });
-  }
 }

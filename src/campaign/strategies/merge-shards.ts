@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { differsAtAll } from '../../core/kernel/program-hash.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
-import { propertyCountsOf, sumOfProperties } from '../../results/properties/count.js';
+import { sumOfProperties } from '../../results/properties/count.js';
 import { joinTallies } from '../../results/store/assertion-tally.js';
 import {
   CAMPAIGN_FILES,
@@ -23,7 +23,7 @@ import { SCHEDULE_FILE } from '../../results/store/schedule-file.js';
 import { sumOfSources } from '../../results/store/sources.js';
 import { joinSuites } from '../../results/store/suite.js';
 import { sumOfTimes } from '../../results/store/time-spent.js';
-import { caveatsOf, sumOfCaveats } from '../../results/verdict/caveats.js';
+import { sumOfCaveats } from '../../results/verdict/caveats.js';
 import { sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces, verdictForCi } from '../../results/verdict/known.js';
 import { neverTakenInAll } from '../../results/verdict/never-taken.js';
@@ -122,8 +122,10 @@ export async function mergeShards(
     ...(bugs && { bugs }),
     ...(build && { build }),
     ...joined,
-    caveats: sumOfCaveats(parts.map(caveatsOf)),
-    ...(parts.some(({ properties }) => properties) && { properties: sumOfProperties(parts.map(propertyCountsOf)) }),
+    caveats: sumOfCaveats(parts.map(({ caveats }) => caveats)),
+    ...(parts.some(({ properties }) => properties) && {
+      properties: sumOfProperties(parts.map(({ properties = [] }) => properties)),
+    }),
     fileOperations: sumOfFileOperations(parts.map(({ fileOperations }) => fileOperations)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     ...(parts.some(({ sources }) => sources) && { sources: sumOfSources(parts.map(({ sources }) => sources)) }),
@@ -221,7 +223,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
   return {
     failures,
     ...(occurrences.length > 0 && { sightings: occurrences }),
-    tally: sumOf(parts.flatMap(({ tally = [] }) => tally)),
+    tally: sumOf(parts.flatMap(({ tally }) => tally)),
     search: {
       ...search,
       operations: total('operations'),

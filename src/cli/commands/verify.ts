@@ -18,6 +18,7 @@ import { colours } from '../../results/report/terminal-colours.js';
 import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../results/store/results.js';
+import { withoutNpxDownload } from '../../results/store/upgrade/values.js';
 import { describeTally } from '../../results/verdict/tally.js';
 import { loadNamedPlugins } from '../../run/catalogue/named-plugins.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
@@ -161,5 +162,5 @@ function printVerification(verification: Verification, depth: VerifyDepth, sessi
   session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
   if (certificate.tally) session.print(describeTally(certificate.tally));
   for (const sentence of [certificate.meaning, ...(certificate.caveats ?? []), ...testedScopeLines(certificate)])
-    session.print(sentence);
+    session.print(withoutNpxDownload(sentence));
 }

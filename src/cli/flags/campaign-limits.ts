@@ -31,7 +31,7 @@ export function limitsOf(flags: CampaignFlags & { readonly runs?: number }, earl
   return { runs, budgetMs, failFast, jobs, kept: Object.keys(kept).length > 0 ? kept : undefined };
 }
 
-function runsLeft({ search, limits, finished, shard, hunt, tally = [] }: CampaignRecord, hasBudget: boolean) {
+function runsLeft({ search, limits, finished, shard, hunt, tally }: CampaignRecord, hasBudget: boolean) {
   if (search?.runLimit === undefined) return undefined;
   const left = search.runLimit - ((shard && hunt?.lastRun) ?? countRuns(tally));
   if (left > 0) return left;

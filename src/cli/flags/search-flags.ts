@@ -3,13 +3,12 @@ import {
   earlierSearch,
   optionsOfSearch,
   type SearchEnvironment,
-  type SearchKind,
   type SearchOptions,
 } from '../../campaign/loop/search.js';
 import { withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { Change } from '../../results/store/change.js';
-import { ResultsStore } from '../../results/store/results.js';
+import { type ResultKind, ResultsStore } from '../../results/store/results.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { addCampaignFlags, type CampaignFlags, knownFailuresFlag, requireSameShards } from './campaign-flags.js';
 import { limitsOf } from './campaign-limits.js';
@@ -39,7 +38,7 @@ export interface SearchFlags
  */
 export function addSearchFlags(
   command: Command,
-  { noun }: SearchKind,
+  { noun }: ResultKind,
   defaultNodes: string,
   own: readonly Option[],
 ): Command {
@@ -54,7 +53,7 @@ export function addSearchFlags(
 /** The search that the command line asks for: a new one, or an earlier one with its own options. */
 export function chosenSearch(
   command: Command,
-  kind: SearchKind,
+  kind: ResultKind,
   system: System,
   catalogue: Catalogue,
   change?: Change,

@@ -8,7 +8,6 @@ import { hangingIndent, leadingSentences, namesWithin, wrap, wrapNote } from '..
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { PropertyRow } from '../../results/store/properties.js';
 import { stepsByImportance } from '../../results/story/key-steps.js';
-import { caveatsOf } from '../../results/verdict/caveats.js';
 import { caveatRows } from '../../results/words/describe-caveats.js';
 import { describeSetAside } from '../../results/words/describe-result.js';
 import { COLUMNS, fitted, MOST_LINES, texts } from './screen.js';
@@ -136,6 +135,6 @@ function describeUnnamed(names: readonly string[]): string {
 }
 
 function describeWarnings(record: CampaignRecord): string | undefined {
-  const { length } = caveatRows(caveatsOf(record)).warnings;
+  const { length } = caveatRows(record.caveats).warnings;
   return length > 0 ? `The report has ${count(length, 'warning')}.` : undefined;
 }

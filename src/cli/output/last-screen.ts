@@ -8,7 +8,6 @@ import { renderProperties } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { wrap, wrapNote } from '../../results/report/wrap.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import { caveatsOf } from '../../results/verdict/caveats.js';
 import { warningOf } from '../../results/verdict/marks.js';
 import { caveatRows } from '../../results/words/describe-caveats.js';
 import { confirmedFaultsOf, describeFaultsTested } from '../../results/words/describe-faults-tested.js';
@@ -69,7 +68,7 @@ interface Note {
 }
 
 function warningsOf(record: CampaignRecord): Note[] {
-  return caveatRows(caveatsOf(record)).warnings.map(({ checker, runs, example }) => {
+  return caveatRows(record.caveats).warnings.map(({ checker, runs, example }) => {
     const head = `warning: ${checker}, in ${count(runs, 'run')}`;
     return { text: `${head}: ${warningOf(example.summary)}`, brief: `${head}. The report has the reason.` };
   });

@@ -7,7 +7,6 @@ import { SHORT_STORY_STEPS } from '../../results/story/fewer-steps.js';
 import { nameInSentence, nameOf } from '../../results/verdict/failure.js';
 import { REPLAY_ADVICE } from '../../results/verdict/judge.js';
 import { verdictForCi } from '../../results/verdict/known.js';
-import { tallyOf } from '../../results/verdict/tally.js';
 import { systemArguments } from '../../run/record/replay-command.js';
 import { debugCommand, pathArgument, runArgumentOf, shrinkCommand } from './run-commands.js';
 import { COLUMNS } from './screen.js';
@@ -84,7 +83,7 @@ function briefName(name: string): string {
 /** Undefined if the hunt only needs to go on. */
 function afterUnknown(record: CampaignRecord, results: string): Step | undefined {
   const { system, search, backends, evidence, finished, bugs } = record;
-  const tally = tallyOf(record);
+  const { tally } = record;
   const [commonest] = unknownRows(tally);
   if (commonest?.reason === 'harness' && tally.every(({ verdict }) => verdict === 'unknown')) {
     const words = systemArguments({ system, systemOptions: search?.systemOptions ?? {} });

@@ -31,7 +31,6 @@ import { KNOWN_FAILURES_FILE } from '../../results/store/known-failures.js';
 import { describeRestarts, describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
-import { caveatsOf } from '../../results/verdict/caveats.js';
 import { nameInSentence, nameOf } from '../../results/verdict/failure.js';
 import {
   describeKnown,
@@ -44,7 +43,7 @@ import { warningOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { byCause, type CountedFailure } from '../../results/verdict/occurrences.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
-import { byVerdict, countRuns, describeStop, describeUnknown, tallyOf } from '../../results/verdict/tally.js';
+import { byVerdict, countRuns, describeStop, describeUnknown } from '../../results/verdict/tally.js';
 import {
   describeAvoided,
   describeGivenUp,
@@ -81,7 +80,6 @@ import { describeSource, sourceRows } from '../../results/words/describe-sources
 import { caseLines, describeDepartures, describeSuite } from '../../results/words/describe-suite.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
-import { withoutNpxDownload } from '../../results/words/stored-command.js';
 import { isOfferAdvice } from '../../run/plan/offers.js';
 import { ownFlagName } from '../../run/record/replay-command.js';
 import { docsHintForCheckers } from '../docs/hints.js';
@@ -164,7 +162,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     for (const line of texts(all)) session.print(line);
   };
   if (record.profile === BUG_REPLAY_PROFILE) {
-    const tries = `${verdictWord(verdict)}: ${count(countRuns(tallyOf(record)), 'attempt')} of ${record.system}, in ${time}.`;
+    const tries = `${verdictWord(verdict)}: ${count(countRuns(record.tally), 'attempt')} of ${record.system}, in ${time}.`;
     print([
       changed,
       tries,
@@ -206,7 +204,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     existsSync(offer) &&
     `To accept these violations as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`;
   const isResult = record.proof !== undefined || record.exploration !== undefined;
-  const hasFindings = existsSync(page) && caveatRows(caveatsOf(record)).marked.length > 0;
+  const hasFindings = existsSync(page) && caveatRows(record.caveats).marked.length > 0;
   const review = hasFindings && pathLine('Findings', `${shortPath(page)}#findings`);
   const pages = [
     existsSync(page) && `Report: ${shortPath(page)}`,
@@ -374,7 +372,7 @@ function passedOf(record: CampaignRecord): string {
   const part = shard ? `shard ${shard.index} of ${shard.of}` : undefined;
   if (!isCertification(record) || record.verdict !== 'valid' || part)
     return `${headlineOf(record)} (${part ? `${part}, ` : ''}${figures}).`;
-  return `${subjectOf(record)} passed the ${profile} certification (${count(countRuns(tallyOf(record)), 'run')}, ${figures}).`;
+  return `${subjectOf(record)} passed the ${profile} certification (${count(countRuns(record.tally), 'run')}, ${figures}).`;
 }
 
 /** "etcd 3.5.21" */
@@ -393,9 +391,7 @@ const OWN_PLUGINS = {
 function ownPluginsLine(kind: keyof typeof OWN_PLUGINS, record: CampaignRecord, system: System | undefined): Line {
   const { plural, counts } = OWN_PLUGINS[kind];
   const own = Object.entries(record.search?.[counts] ?? {});
-  const shares = own.map(
-    ([name, runs]) => `${name} in ${grouped(runs)} of ${count(countRuns(tallyOf(record)), 'run')}`,
-  );
+  const shares = own.map(([name, runs]) => `${name} in ${grouped(runs)} of ${count(countRuns(record.tally), 'run')}`);
   const isImpossible = (name: string) =>
     record.leftOut.some((text) => text.startsWith(`${LEFT_OUT_SCENARIO}${name} (`));
   const [unused] = own.find(([name, runs]) => runs === 0 && !isImpossible(name)) ?? [];
@@ -438,7 +434,7 @@ function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: Campaign
 
 /** The warnings, what was excused, and a line for the checks that did not judge every run. */
 function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
-  const caveats = caveatsOf(record);
+  const { caveats } = record;
   const { marked, unjudged } = summarizeCaveats(caveats, propertiesOfCampaign(record));
   const expected = describeExpected(caveats);
   return [
@@ -462,7 +458,7 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
  * command, which also works on other machines but can fill several lines.
  */
 function replayLine(run: { readonly replay: string; readonly runId?: string | undefined }, place: Place): string {
-  const [replay, runId] = [withoutNpxDownload(run.replay), run.runId];
+  const { replay, runId } = run;
   if (place.verbose || replay.startsWith('npx --no assay replay '))
     return `  Replay: ${fromHere(replay, place.results)}`;
   if (runId === undefined) return "  This run was not stored. The campaign's report has the command that repeats it.";
@@ -472,8 +468,8 @@ function replayLine(run: { readonly replay: string; readonly runId?: string | un
 function headlineOf(record: CampaignRecord): string {
   const { search } = record;
   const knownRuns = record.known?.runs ?? 0;
-  const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
-  const runs = `${count(countRuns(tallyOf(record)), 'run')} of ${subjectOf(record)}`;
+  const invalid = byVerdict(record.tally).invalid - knownRuns;
+  const runs = `${count(countRuns(record.tally), 'run')} of ${subjectOf(record)}`;
   if (invalid <= 0 && record.bugs?.verdict === 'invalid')
     return `a stored bug occurred again, but no other violation in ${runs}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
@@ -484,7 +480,7 @@ function headlineOf(record: CampaignRecord): string {
 
 /** Counts the unknown runs, and says why they leave a certification or a proof valid. */
 function unknownLine(record: CampaignRecord): Line {
-  const tally = tallyOf(record);
+  const { tally } = record;
   const unknown = describeUnknown(tally);
   if (unknown === undefined || record.search || record.verdict !== 'valid') return unknown;
   return `${unknown} The verdict is based on the ${count(byVerdict(tally).valid, 'valid run')}.`;
@@ -566,7 +562,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
  */
 function unknownReasonLines(record: CampaignRecord, place: Place): Line[] {
   const showsAll = record.search !== undefined && verdictForCi(record) === 'unknown';
-  return tallyOf(record).flatMap((row) => {
+  return record.tally.flatMap((row) => {
     const { reason, first, runIds = [] } = row;
     const isListed = !record.search && runIds.length > 0;
     if (!reason || !first || isListed || (!showsAll && (reason === 'thin-evidence' || reason === 'probe-failed')))

@@ -2,7 +2,6 @@
 import { NOT_TESTED } from '../../core/contracts/checker.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
 import { OUTCOMES, type Outcome, type PropertyCount } from '../store/properties.js';
 import { expectedEffectOf } from '../verdict/expected-effects.js';
 import { checkLabelOf } from '../verdict/marks.js';
@@ -153,24 +152,7 @@ function withRemedies(lacks: PropertyCount['lacks']): PropertyCount['lacks'] {
 }
 
 /** The property that a failure breaks, for a failure of which only the name is known. */
-function brokenBy({ checker, rule }: { checker: string; rule: string }, standing?: Standing): PropertyCount[] {
+export function brokenBy({ checker, rule }: { checker: string; rule: string }, standing?: Standing): PropertyCount[] {
   const check: Check = { checker, verdict: 'invalid', summary: '', anomalies: [{ kind: rule }], facts: {} };
   return countProperties({ checks: [check] }, standing).filter(({ runs }) => runs.broken);
-}
-
-/**
- * The counts of a campaign so far. Older versions counted no evidence, so only their failures are known. They must
- * stay in the table if such a campaign is resumed or merged.
- */
-export function propertyCountsOf({ properties, runs, failures = [], known, bugs }: CampaignRecord): PropertyCount[] {
-  if (properties) return properties;
-  const recurred = bugs?.replays.some(({ conclusion }) => conclusion === 'occurs') ? bugs.news : [];
-  return sumOfProperties([
-    ...recurred.map(({ verdict, schedules: [first] }) => (verdict === 'invalid' && first ? brokenBy(first.shows) : [])),
-    ...runs.map(({ failure, isKnown }) => (failure ? brokenBy(failure, { isKnown }) : [])),
-    ...failures.map((failure) => brokenBy(failure).map((each) => ({ ...each, runs: { broken: failure.runs } }))),
-    ...(known?.failures ?? []).map((entry) =>
-      entry.runs > 0 && runs.length === 0 ? brokenBy(entry, { isKnown: true }) : [],
-    ),
-  ]);
 }

@@ -5,13 +5,10 @@ import { DETAILS, OF_CLIENTS, OF_CLUSTER } from '../../core/contracts/property-c
 import { count, grouped } from '../../core/kernel/count.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
-import type { CaveatCount, Caveats } from '../store/caveats.js';
 import { type PropertyCount, type PropertyRow, type PropertyStatus, runsOf } from '../store/properties.js';
-import { caveatsOf } from '../verdict/caveats.js';
-import { caveatRows, timesOf } from '../words/describe-caveats.js';
 import { casesLackingFor } from './cases.js';
 import type { JudgedRun } from './claim.js';
-import { countProperties, propertyCountsOf } from './count.js';
+import { countProperties } from './count.js';
 import { NEEDS_STEPS } from './protocol-claims.js';
 
 /** Every table of a cluster has these rows. The text says why, if no run had a check for one. */
@@ -26,28 +23,12 @@ export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
   return tableOf(countProperties(run), false);
 }
 
-/** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
+/** The table of a campaign. It is empty if no run has ended. */
 export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
-  const caveats = caveatsOf(campaign);
-  const counts = propertyCountsOf(campaign).map((property) => withExpectedEffects(property, caveats));
-  return tableOf(counts, replaysBesideRuns(campaign) === 0)
-    .filter(({ status }) => campaign.properties !== undefined || status === 'broken')
-    .map((row) => {
-      const lacks = row.status === 'holds' && casesLackingFor(row.name, campaign);
-      return lacks ? { ...row, status: 'partly', summary: `${row.summary}; ${lacks}` } : row;
-    });
-}
-
-/**
- * Before version 1.0, a property's expected effects were counted as findings. It cannot have more findings to review than
- * its checks have, so the rest are expected.
- */
-function withExpectedEffects(property: PropertyCount, caveats: Caveats): PropertyCount {
-  const rows = caveatRows(caveats);
-  const own = (all: readonly CaveatCount[]): number =>
-    timesOf(all.filter(({ checker }) => property.checks.includes(checker)));
-  const expected = Math.min(property.excused - own(rows.marked), own(rows.expected));
-  return expected > (property.expected ?? 0) ? { ...property, expected } : property;
+  return tableOf(campaign.properties ?? [], replaysBesideRuns(campaign) === 0).map((row) => {
+    const lacks = row.status === 'holds' && casesLackingFor(row.name, campaign);
+    return lacks ? { ...row, status: 'partly', summary: `${row.summary}; ${lacks}` } : row;
+  });
 }
 
 /** Replays of stored bugs break properties too, but are not among the runs that the campaign counts. */
@@ -59,7 +40,11 @@ function tableOf(counts: readonly PropertyCount[], countsRuns: boolean): Propert
   if (counts.length === 0) return [];
   const has = ({ name }: Property): boolean => counts.some((each) => each.name === name);
   // An imported history has no check of crashes, and no cluster for which the other rows could be enabled.
-  const missing = has(OF_CLUSTER.noCrashes) ? EXPECTED.filter(([property]) => !has(property)) : [];
+  // Counts of nothing but failures do not tell what else was checked.
+  const missing =
+    has(OF_CLUSTER.noCrashes) && counts.some(({ runs }) => !runs.broken)
+      ? EXPECTED.filter(([property]) => !has(property))
+      : [];
   const rows = [...counts.filter((each) => !isStandIn(each, counts)), ...missing.map(withoutCheck)].map((each) => {
     const status = statusOf(each);
     return { ...each, status, summary: summaryOf(each, status, countsRuns) };

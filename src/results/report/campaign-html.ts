@@ -5,11 +5,10 @@ import { suiteOf } from '../properties/cases.js';
 import { propertiesOfCampaign, replaysBesideRuns } from '../properties/table.js';
 import { type CampaignRecord, type CampaignRun, storedRunsOf } from '../store/campaign-record.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
-import { caveatsOf } from '../verdict/caveats.js';
 import { verdictForCi } from '../verdict/known.js';
 import { checkLabelOf } from '../verdict/marks.js';
 import { describeReported, reportedRunsOf } from '../verdict/reported-runs.js';
-import { countRuns, tallyOf } from '../verdict/tally.js';
+import { countRuns } from '../verdict/tally.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { notTestedOf } from '../words/describe-result.js';
 import { sourceRows } from '../words/describe-sources.js';
@@ -54,7 +53,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     nightsSection(campaign),
     knownFailuresSection(campaign),
     leftOutSection(campaign),
-    caveatsSection(caveatsOf(campaign), properties),
+    caveatsSection(campaign.caveats, properties),
     casesSection(suiteOf(campaign), storedRunsOf(campaign)),
     limitsSection(campaign),
     tallySection(campaign),
@@ -134,7 +133,7 @@ function reachSection(campaign: CampaignRecord): Section | undefined {
         ? html`${grouped(reachedBy)}`
         : html`<a href="${reportUrlOf(example)}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
   }));
-  const made = countRuns(tallyOf(campaign));
+  const made = countRuns(campaign.tally);
   const traced =
     reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
   const gist = `${grouped(rows.filter(({ times }) => times > 0).length)} of ${count(rows.length, 'coverage point')} reached`;

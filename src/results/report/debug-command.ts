@@ -2,7 +2,6 @@ import { traitsByName } from '../../core/contracts/traits.js';
 import { shellQuote } from '../../core/kernel/quote.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { RunRecord } from '../store/run-record.js';
-import { withoutNpxDownload } from '../words/stored-command.js';
 
 /** Whether a replay has the same events as the run, so that `assay debug` can stop at a moment that the report shows. */
 export function canDebug({ options, reproduced }: RunRecord): boolean {
@@ -11,8 +10,7 @@ export function canDebug({ options, reproduced }: RunRecord): boolean {
 
 /** `assay debug` for a run that has recorded its own folder, as a shrunk run does. */
 export function debugCommand(run: RunRecord): string | undefined {
-  const [, folder, closingQuote] =
-    /^npx --no assay replay (.+)[/\\]schedule\.json('?)$/.exec(withoutNpxDownload(run.replay)) ?? [];
+  const [, folder, closingQuote] = /^npx --no assay replay (.+)[/\\]schedule\.json('?)$/.exec(run.replay) ?? [];
   return canDebug(run) && folder ? `npx --no assay debug ${folder}${closingQuote}` : undefined;
 }
 

@@ -1,5 +1,4 @@
 import type { CheckLabel } from '../verdict/marks.js';
-import { withoutNpxDownload } from '../words/stored-command.js';
 
 export interface Suite {
   readonly name: string;
@@ -53,7 +52,7 @@ function caseLines({ name, className, verdict, message, details }: Case, wallMs:
   const kind = verdict === 'invalid' ? 'failure' : 'error';
   return [
     `${open}>`,
-    `      <${kind} type="${verdict}" message="${escaped(message)}">${escaped(withoutNpxDownload(details))}</${kind}>`,
+    `      <${kind} type="${verdict}" message="${escaped(message)}">${escaped(details)}</${kind}>`,
     '    </testcase>',
   ];
 }

@@ -7,7 +7,7 @@ import { preventsValidVerdict } from '../verdict/judge.js';
 import { describeKnown, listedFailures, verdictForCi } from '../verdict/known.js';
 import { type CheckLabel, checkLabelOf, checkNameOf, hasJudgedNothing } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../verdict/status-alone.js';
-import { byReason, byVerdict, countRuns, describeTally, tallyOf } from '../verdict/tally.js';
+import { byReason, byVerdict, countRuns, describeTally } from '../verdict/tally.js';
 import { verdictOfBug } from '../verdict/with-bugs.js';
 import { describeAlsoFound } from '../words/describe-also-found.js';
 import { stateOf } from '../words/describe-assertions.js';
@@ -68,7 +68,7 @@ export function campaignJunit(campaign: CampaignRecord): string {
   // The tries of a replay count only through their bugs.
   const isReplay = campaign.profile === BUG_REPLAY_PROFILE;
   const verdict = verdictForCi(campaign);
-  const tally = tallyOf(campaign);
+  const { tally } = campaign;
   const tolerated = new Set(tally.flatMap((row) => (preventsValidVerdict(row) ? [] : (row.runIds ?? []))));
   const suites = (isReplay ? [] : campaign.runs).map(
     (run): Suite => ({
@@ -210,7 +210,7 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
   const details = `replay: ${command}`;
   const cases: OwnCase[] = [];
   if (!finished) {
-    const made = progress ? `${progress.done} of ${progress.of}` : countRuns(tallyOf(campaign));
+    const made = progress ? `${progress.done} of ${progress.of}` : countRuns(campaign.tally);
     cases.push({
       name: `every run of the ${noun} was made`,
       // If there is a verdict, the missing runs are not an error: `--fail-fast` skips them on purpose.

@@ -1,9 +1,9 @@
 import { propertiesOfCampaign, propertiesOfRun } from '../properties/table.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
+import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { PropertyRow } from '../store/properties.js';
 import type { RunRecord } from '../store/run-record.js';
 import { worstFindingsFirst } from '../verdict/findings.js';
-import type { ListEntry, ListedHunt } from './list-results.js';
+import type { ListEntry } from './list-results.js';
 
 /** An anomaly by its name, and a stored run that shows it. */
 interface NamedAnomaly {
@@ -43,8 +43,6 @@ function ownFindings(entry: ListEntry): ListedFindings {
       return ofRun(entry.run, entry.id);
     case 'campaign':
       return ofCampaign(entry.campaign);
-    case 'hunt':
-      return { anomalies: entry.hunt.failures.map(namedFailure), broken: [], aliases: [], harmless: [] };
     case 'broken':
       return { anomalies: [], broken: [], aliases: [], harmless: [] };
   }
@@ -102,6 +100,6 @@ function namesOf(properties: readonly PropertyRow[]): { broken: string[]; held: 
   return { broken: having('broken'), held: having('holds', 'partly') };
 }
 
-function namedFailure({ rule, smallest, story }: ListedHunt['failures'][number]): NamedAnomaly {
+function namedFailure({ rule, smallest, story }: FoundFailure): NamedAnomaly {
   return { name: rule, runId: (story ?? smallest)?.runId };
 }

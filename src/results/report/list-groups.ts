@@ -39,10 +39,9 @@ export function listedVerdictOf(entry: ListEntry): Verdict {
 }
 
 export function runIdsOf(entry: ListEntry): string[] {
-  if (entry.kind === 'hunt') return storedRunsOf(entry.hunt);
   return entry.kind === 'campaign' ? storedRunsOf(entry.campaign) : [];
 }
 
 function isCampaign({ kind }: ListEntry): boolean {
-  return kind === 'campaign' || kind === 'hunt';
+  return kind === 'campaign';
 }

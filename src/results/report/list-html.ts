@@ -3,8 +3,9 @@ import { groupBy } from '../../core/kernel/maps.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
+import { CAMPAIGN_RECORD_FILES } from '../store/open-campaign.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
-import { byVerdict, countRuns, tallyOf } from '../verdict/tally.js';
+import { byVerdict, countRuns } from '../verdict/tally.js';
 import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
 import { hasTestedLittle, LITTLE_TESTED } from '../words/describe-result.js';
 import { describeScenario, nameWithOptions } from '../words/describe-run.js';
@@ -152,16 +153,15 @@ function what({ head: entry, runs: stored }: ListGroup, href: (file: string) => 
     }
     case 'campaign': {
       const { campaign } = entry;
-      const tally = tallyOf(campaign);
+      const { tally } = campaign;
       const verdicts = Object.entries(byVerdict(tally)).flatMap(([verdict, runs]) =>
         runs > 0 ? `${grouped(runs)} ${verdict}` : [],
       );
-      return html`<a href="${href(CAMPAIGN_FILES.html)}">${kindOf(campaign).title}: ${campaign.system}${optionsInTitle(campaign)} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}</a>${failures}
+      const title = html`${kindOf(campaign).title}: ${campaign.system}${optionsInTitle(campaign)} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}`;
+      return html`${entry.files.includes(CAMPAIGN_FILES.html) ? html`<a href="${href(CAMPAIGN_FILES.html)}">${title}</a>` : title}${failures}
 <div class="checkfacts">${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${describeStoredRuns(stored, campaign)} · ${entry.id}</div>
 <div class="checkfacts">${describeWork(testedTotalsOf(campaign))}${campaign.bugs && ` · bugs: ${describeBugChanges(campaign.bugs)}`}</div>`;
     }
-    case 'hunt':
-      return html`${entry.title}: ${entry.hunt.system}${failures}<div class="checkfacts">${entry.id}</div>`;
     case 'broken':
       return html`${entry.id}<div class="checkfacts">${entry.reason}</div>`;
   }
@@ -182,10 +182,10 @@ function files(entry: ListEntry, href: (file: string) => string, isServed: boole
   switch (entry.kind) {
     case 'run':
       return html`<a href="${href(RUN_RECORD_FILE)}" download="${entry.id}.json">record</a> ${isServed ? html`<a href="${href(HISTORY_FILE)}" download="${entry.id}.ndjson">history</a>` : undefined}`;
-    case 'campaign':
-      return html`<a href="${href(CAMPAIGN_FILES.json)}" download="${entry.id}.json">record</a> <a href="${href(CAMPAIGN_FILES.junit)}" download="${entry.id}.xml">JUnit</a>${entry.hasCertificate ? html` <a href="${href('certificate.html')}">certificate</a>` : undefined}`;
-    case 'hunt':
-      return html`<a href="${href(entry.file)}" download="${entry.id}.json">record</a>`;
+    case 'campaign': {
+      const record = CAMPAIGN_RECORD_FILES.find((name) => entry.files.includes(name)) ?? CAMPAIGN_FILES.json;
+      return html`<a href="${href(record)}" download="${entry.id}.json">record</a>${entry.files.includes(CAMPAIGN_FILES.junit) ? html` <a href="${href(CAMPAIGN_FILES.junit)}" download="${entry.id}.xml">JUnit</a>` : undefined}${entry.files.includes('certificate.html') ? html` <a href="${href('certificate.html')}">certificate</a>` : undefined}`;
+    }
     case 'broken':
       return undefined;
   }
@@ -193,7 +193,6 @@ function files(entry: ListEntry, href: (file: string) => string, isServed: boole
 
 function seedOf(entry: ListEntry): string {
   if (entry.kind === 'run') return String(entry.run.options.seed);
-  if (entry.kind === 'hunt') return String(entry.hunt.seed);
   return entry.kind === 'campaign' ? String(entry.campaign.seed) : '';
 }
 
@@ -201,7 +200,7 @@ function lengthOf(entry: ListEntry): Markup | undefined {
   if (entry.kind === 'run' && entry.run.finished) {
     return html`<div class="checkfacts">${formatDuration(entry.run.durationUs)}</div>`;
   }
-  return entry.kind === 'campaign' || entry.kind === 'hunt'
+  return entry.kind === 'campaign'
     ? html`<div class="checkfacts">${formatDuration(recordOf(entry).wallMs * 1000)}</div>`
     : undefined;
 }

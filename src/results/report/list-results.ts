@@ -1,52 +1,22 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { statOf } from '../../core/reading/files.js';
-import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from '../store/campaign-record.js';
+import { campaignFileIn, readCampaign } from '../store/open-campaign.js';
 import { parseRecord } from '../store/parse-record.js';
-import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
+import { type ResultsStore, RUN_RECORD_FILE, readRun } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
 import { storedRunSchema } from '../store/upgrade/run.js';
 import { verdictForCi } from '../verdict/known.js';
 
-/** Hunts and explorations of older versions have only these files, and no page. */
-const SEARCHES = [
-  { title: 'Hunt', file: HUNT_FILE },
-  { title: 'Exploration', file: EXPLORATION_FILE },
-] as const;
-
-/** The fields of those files that the list shows. */
-const listedHuntSchema = z.object({
-  system: z.string(),
-  seed: z.number(),
-  startedAt: z.string(),
-  finished: z.boolean(),
-  wallMs: z.number(),
-  verdict: campaignRecordSchema.shape.verdict,
-  failures: z.array(
-    z.object({
-      rule: z.string(),
-      smallest: z.object({ runId: z.string().optional() }).optional(),
-      story: z.object({ runId: z.string() }).optional(),
-    }),
-  ),
-  /** Ignore any other shape: in an exploration, `error` is a string. */
-  error: z
-    .object({ runIds: z.array(z.string()).optional() })
-    .optional()
-    .catch(undefined),
-});
-
-export type ListedHunt = z.infer<typeof listedHuntSchema>;
-
 /** One folder of the results. */
 export type ListEntry = { readonly id: string; readonly bytes: number; readonly changedAt: Date } & (
   | { readonly kind: 'run'; readonly run: RunRecord }
-  | { readonly kind: 'campaign'; readonly campaign: CampaignRecord; readonly hasCertificate: boolean }
-  | { readonly kind: 'hunt'; readonly hunt: ListedHunt; readonly title: string; readonly file: string }
+  /** `files` are the names of those in its folder. */
+  | { readonly kind: 'campaign'; readonly campaign: CampaignRecord; readonly files: readonly string[] }
   /** A folder whose record cannot be read, and why. */
   | { readonly kind: 'broken'; readonly reason: string }
 );
@@ -73,31 +43,18 @@ export function verdictOf(entry: ListEntry): Verdict {
   return entry.kind === 'broken' ? 'unknown' : verdictForCi(recordOf(entry));
 }
 
-export function recordOf(entry: Exclude<ListEntry, { kind: 'broken' }>): RunRecord | CampaignRecord | ListedHunt {
-  if (entry.kind === 'run') return entry.run;
-  return entry.kind === 'campaign' ? entry.campaign : entry.hunt;
+export function recordOf(entry: Exclude<ListEntry, { kind: 'broken' }>): RunRecord | CampaignRecord {
+  return entry.kind === 'run' ? entry.run : entry.campaign;
 }
 
 async function readEntry(path: string, id: string): Promise<ListEntry | undefined> {
   let common = { id, bytes: 0, changedAt: new Date(0) };
   try {
     common = { id, ...measure(path) };
-    if (existsSync(join(path, CAMPAIGN_FILES.json))) {
-      const text = readFileSync(join(path, CAMPAIGN_FILES.json), 'utf8');
-      return {
-        ...common,
-        kind: 'campaign',
-        campaign: campaignRecordSchema.parse(parseRecord(text)),
-        hasCertificate: existsSync(join(path, 'certificate.html')),
-      };
-    }
-    const search = SEARCHES.find(({ file }) => existsSync(join(path, file)));
-    if (search) {
-      const text = readFileSync(join(path, search.file), 'utf8');
-      return { ...common, ...search, kind: 'hunt', hunt: listedHuntSchema.parse(parseRecord(text)) };
-    }
+    const file = campaignFileIn(path);
+    if (file) return { ...common, kind: 'campaign', campaign: readCampaign(file), files: readdirSync(path) };
     if (existsSync(join(path, RUN_RECORD_FILE))) {
-      return { ...common, kind: 'run', run: runWithoutCoverage(path) ?? (await new RunFolder(path).readRecord()) };
+      return { ...common, kind: 'run', run: runWithoutCoverage(path) ?? readRun(path) };
     }
     if (common.bytes === 0) return undefined;
     return {

@@ -12,15 +12,8 @@ import { statOf } from '../../core/reading/files.js';
 import { COMPRESSED_SUFFIX, recordedFile } from '../../core/reading/recorded-file.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { deleteWithRuns } from '../store/clean-results.js';
-import {
-  EXPLORATION_FILE,
-  HISTORY_FILE,
-  HUNT_FILE,
-  REPORT_FILE,
-  type ResultsStore,
-  RUN_RECORD_FILE,
-  TRACE_FILE,
-} from '../store/results.js';
+import { CAMPAIGN_RECORD_FILES } from '../store/open-campaign.js';
+import { HISTORY_FILE, REPORT_FILE, type ResultsStore, RUN_RECORD_FILE, TRACE_FILE } from '../store/results.js';
 import { appScript } from './app-bundle.js';
 import { renderListPage } from './list-html.js';
 import { listResults } from './list-results.js';
@@ -54,10 +47,8 @@ const SERVED: readonly string[] = [
   RUN_RECORD_FILE,
   HISTORY_FILE,
   TRACE_FILE,
-  EXPLORATION_FILE,
-  HUNT_FILE,
+  ...CAMPAIGN_RECORD_FILES,
   CAMPAIGN_FILES.html,
-  CAMPAIGN_FILES.json,
   CAMPAIGN_FILES.junit,
   'certificate.html',
   'certificate.json',

@@ -8,7 +8,7 @@ import { causesOf } from '../verdict/causes.js';
 import { nameOf } from '../verdict/failure.js';
 import { describeKnownRuns, verdictForCi } from '../verdict/known.js';
 import { byCause } from '../verdict/occurrences.js';
-import { describeTally, tallyOf } from '../verdict/tally.js';
+import { describeTally } from '../verdict/tally.js';
 import {
   BISECT_ADVICE,
   describeBug,
@@ -53,7 +53,7 @@ export function renderSummary(campaign: CampaignRecord): string {
       testedLittle(tonight, bugs.nights) &&
       'This campaign tested much less than earlier campaigns did.',
     describeUnplayedScenarios(campaign),
-    describeTally(tallyOf(campaign)),
+    describeTally(campaign.tally),
     describeKnownRuns(campaign),
     verdictForCi(campaign) === 'unknown' && evidence?.summary,
     bugs && describeUnexplained(bugs),

@@ -8,6 +8,7 @@ import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
 import { readText } from '../../core/reading/read-text.js';
 import { type Bug, type BugSchedule, bugFileSchema, type NightlyHistory, nightsFileSchema } from './bugs.js';
 import { parseEditedJson, refuseMergeConflict } from './edited-json.js';
+import { FORMATS } from './formats.js';
 import { withWriteErrors, writeFileAtomically } from './results.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from './schedule-file.js';
 
@@ -123,11 +124,12 @@ export function writeBugFolder({ path, bugs, schedules, history, isRenamed }: Bu
       for (const file of files)
         if (isRenamed || !isFile(join(folder, file)))
           replace(join(folder, file), scheduleText(getOrThrow(schedules, file)));
-      replace(join(folder, BUG_FILES.bug), asJson(bugFileSchema.parse({ format: 1, ...bug })));
+      replace(join(folder, BUG_FILES.bug), asJson(bugFileSchema.parse({ format: FORMATS.bugs, ...bug })));
       for (const file of readdirSync(folder))
         if (OWN_SCHEDULE.test(file) && !files.includes(file)) rmSync(join(folder, file));
     }
-    if (history) replace(join(path, BUG_FILES.nights), asJson(nightsFileSchema.parse({ format: 1, ...history })));
+    if (history)
+      replace(join(path, BUG_FILES.nights), asJson(nightsFileSchema.parse({ format: FORMATS.bugs, ...history })));
   });
 }
 
@@ -155,6 +157,7 @@ async function read(path: string, subfolders: readonly string[]): Promise<BugFol
       schedules.set(file, await readScheduleFile(join(pathOfBug(path, bug), file)));
   const file = join(path, BUG_FILES.nights);
   const words = {
+    kind: 'bugs' as const,
     what: 'a list of nights',
     wayOut: 'Restore the file, or delete it. The stored bugs are kept either way.',
   };
@@ -172,7 +175,11 @@ function newerCopy(one: Bug, other: Bug): Bug {
 function readBug(folder: string): Bug {
   const [file, reasonFile] = [join(folder, BUG_FILES.bug), join(folder, BUG_FILES.reason)];
   const wayOut = `Restore the file, or delete ${dirname(file)} to forget the bug. To accept the bug as known, write a reason into ${reasonFile}.`;
-  const { format: _, ...bug } = parseEditedJson(file, readText(file), bugFileSchema, { what: 'a bug', wayOut });
+  const { format: _, ...bug } = parseEditedJson(file, readText(file), bugFileSchema, {
+    kind: 'bugs',
+    what: 'a bug',
+    wayOut,
+  });
   return {
     ...bug,
     name: basename(folder),

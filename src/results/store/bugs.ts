@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { FAILURE_TRIGGERS } from '../../core/contracts/triggers.js';
-import { storedOptionsSchema } from './run-record.js';
+import { anyFormatSchema } from './formats.js';
+import { runOptionsSchema } from './run-record.js';
 import { failureSchema, scheduleSchema } from './schedule.js';
 import { setupSchema } from './setup.js';
 
@@ -61,7 +62,7 @@ const bugScheduleSchema = z.object({
 
 /** `NAME/bug.json` */
 export const bugFileSchema = z.strictObject({
-  format: z.literal(1, 'is from a newer version of Assay'),
+  format: anyFormatSchema('bugs'),
   state: z.enum(BUG_STATES),
   firstSeen: momentSchema,
   lastSeen: momentSchema,
@@ -158,7 +159,7 @@ const occurrenceSchema = z.object({
   runs: natural,
   runId: z.string().optional(),
   /** What shrinking that run gave. */
-  examined: z.object({ schedule: bugScheduleSchema, options: storedOptionsSchema }).optional(),
+  examined: z.object({ schedule: bugScheduleSchema, options: runOptionsSchema }).optional(),
 });
 
 /** What a campaign tells of a bug. */

@@ -2,10 +2,11 @@ import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
-import { type BugsState, bugsStateSchema } from './bugs.js';
+import { bugsStateSchema } from './bugs.js';
 import { calibrationSchema } from './calibration.js';
-import { type Caveats, caveatsSchema } from './caveats.js';
+import { caveatsSchema } from './caveats.js';
 import { fileOperationsSchema } from './file-operations.js';
+import { FORMATS } from './formats.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownFailuresStateSchema } from './known-failures.js';
 import { failureOccurrenceSchema } from './occurrences.js';
@@ -16,7 +17,6 @@ import {
   nodeVocabularySchema,
   runOptionsSchema,
   runRecordSchema,
-  storedOptionsSchema,
 } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import { sourcesSchema } from './sources.js';
@@ -31,7 +31,6 @@ import {
 import { suiteSchema } from './suite.js';
 import { testedBuildSchema, testedOptionsSchema } from './tested.js';
 import { signTalliesSchema, unusualSchema } from './unusual.js';
-import { withCaveat } from './upgrade/checks.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */
@@ -120,7 +119,7 @@ export const foundFailureSchema = failureSchema.extend({
   /** The smallest run with this failure that was found. */
   smallest: z
     .object({
-      options: storedOptionsSchema,
+      options: runOptionsSchema,
       runId: z.string().optional(),
       replay: z.string(),
       /** Present if another failure comes first in that run. */
@@ -163,10 +162,7 @@ export const campaignRunSchema = z.object({
   headline: z.string(),
   /** The broken rule or other kind of anomaly that came first; for an unknown verdict, what left it open. */
   cause: z.string().optional(),
-  /**
-   * `failure` says why an invalid run failed, and `doubt` below why a run is unknown. Both are absent in records of
-   * older versions.
-   */
+  /** `failure` says why an invalid run failed, and `doubt` below why a run is unknown. */
   failure: failureSchema.optional(),
   /**
    * For an invalid run: `isKnown` is true if it had only known failures. Otherwise, `after` names a known failure that
@@ -181,25 +177,23 @@ export const campaignRunSchema = z.object({
   doubt: unknownReasonSchema.optional(),
   reproduced: runRecordSchema.shape.reproduced,
   checks: z.array(
-    z
-      .object({
-        checker: z.string(),
-        workload: checkResultSchema.shape.workload,
-        verdict: verdictSchema,
-        caveat: checkResultSchema.shape.caveat,
-        /** Only with the caveat `warning`: whether the check also had nothing to judge. */
-        judgedNothing: z.boolean().optional(),
-        summary: z.string(),
-        /** The story of the worst anomaly. Absent without anomalies. */
-        story: z.array(z.string()).optional(),
-      })
-      .overwrite(withCaveat),
+    z.object({
+      checker: z.string(),
+      workload: checkResultSchema.shape.workload,
+      verdict: verdictSchema,
+      caveat: checkResultSchema.shape.caveat,
+      /** Only with the caveat `warning`: whether the check also had nothing to judge. */
+      judgedNothing: z.boolean().optional(),
+      summary: z.string(),
+      /** The story of the worst anomaly. Absent without anomalies. */
+      story: z.array(z.string()).optional(),
+    }),
   ),
   replay: z.string(),
   durationUs: z.number(),
   wallMs: z.number(),
   counts: runRecordSchema.shape.counts,
-  /** The number of the nodes' steps that a specification judged. Absent if none did, and in records of older versions. */
+  /** The number of the nodes' steps that a specification judged. Absent if none did. */
   judgedSteps: z.number().optional(),
   /** Whether a node was not back in service after its fault was healed. */
   nodesNotBack: z.boolean().optional(),
@@ -214,18 +208,16 @@ export const campaignRunSchema = z.object({
 });
 
 /** A varied run that found nothing. It has a folder only as an example: of a finding in `caveats`, or of its cases. */
-const variedRunSchema = z.object({
+export const variedRunSchema = z.object({
   /** Only for a run of conformance cases. */
   runId: z.string().optional(),
   title: z.string(),
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
   judgesService: campaignRunSchema.shape.judgesService,
-  /** Absent in records of older versions. */
   counts: campaignRunSchema.shape.counts.optional(),
   judgedSteps: campaignRunSchema.shape.judgedSteps,
-  /** In records of older versions, `reason` is missing, and a run with too little evidence has no `doubt`. */
-  doubt: unknownReasonSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
+  doubt: unknownReasonSchema.extend({ replay: z.string().optional() }).optional(),
 });
 
 /** Options of the clients that varied runs draw, unless the user chose them. */
@@ -253,7 +245,7 @@ const certifyOptionsSchema = z.object({
    * programmatically are always used.
    */
   plugins: z.array(z.string()).readonly().optional(),
-  /** Number of short runs with drawn options, clients and faults. Default: the profile's. Older records lack it, and had none. */
+  /** Number of short runs with drawn options, clients and faults. Default: the profile's. */
   variedRuns: z.number().int().optional(),
   /**
    * The load options above that the user left at their defaults. Varied runs draw their own values for these, and runs
@@ -283,7 +275,7 @@ export const campaignPlanSchema = z.object({
   faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
   /**
    * For a server in the simulator: the evidence that is gathered in episodes, by runs that are not in `runs`. `nemeses`
-   * are the user's own. Absent in records of older versions.
+   * are the user's own.
    */
   needs: z
     .object({
@@ -335,7 +327,7 @@ export type CampaignLimits = z.infer<typeof limitsSchema>;
  * periodically, with `finished: false` until the last write, so that a stopped campaign is recognizable.
  */
 export const campaignRecordSchema = z.object({
-  format: z.literal(1),
+  format: z.literal(FORMATS.campaign),
   id: z.string(),
   system: z.string(),
   optionsAtDefault: runRecordSchema.shape.optionsAtDefault,
@@ -352,8 +344,8 @@ export const campaignRecordSchema = z.object({
   wallMs: z.number(),
   /** The worst verdict among the runs and the evidence. */
   verdict: verdictSchema,
-  /** Every run that was made. Absent in records of older versions. */
-  tally: z.array(countSchema).optional(),
+  /** Every run that was made. */
+  tally: z.array(countSchema),
   /** The runs with a folder. A hunt and an exploration make too many to list: they have `tally` and `failures` instead. */
   runs: z.array(campaignRunSchema),
   /** The failures that a search found, excluding known failures. */
@@ -363,9 +355,9 @@ export const campaignRecordSchema = z.object({
   known: knownFailuresStateSchema.optional(),
   /** Only with `--bugs`. */
   bugs: bugsStateSchema.optional(),
-  /** Of every run that was made. Absent in records of older versions. */
-  caveats: caveatsSchema.optional(),
-  /** What the checks of all runs said of each property. Absent in records of older versions. */
+  /** Of every run that was made. */
+  caveats: caveatsSchema,
+  /** What the checks of all runs said of each property. Absent until a run has ended. */
   properties: z.array(propertyCountSchema).optional(),
   /**
    * Runs that found nothing but tested too little or did not finish. Each was repeated, and the repetition is in
@@ -374,7 +366,7 @@ export const campaignRecordSchema = z.object({
   replaced: z.array(campaignRunSchema).optional(),
   /** The varied runs that found nothing. Those that failed are in `runs` instead. */
   varied: z.array(variedRunSchema).optional(),
-  /** The coverage of all runs. Absent if no run left a trace, and in records of older versions. */
+  /** The coverage of all runs. Absent if no run left a trace. */
   reach: reachSchema.optional(),
   /** The actions of a user's specification that no trace took. Absent if no check knew them. */
   neverTaken: z.array(z.string()).optional(),
@@ -384,7 +376,7 @@ export const campaignRecordSchema = z.object({
   functions: functionCoverageSchema.optional(),
   /** The programs' own assertions. Absent if no run has reported any. */
   assertions: assertionTalliesSchema.optional(),
-  /** Which lines, functions and options the runs had. Absent in records of older versions. */
+  /** Which lines, functions and options the runs had. */
   signs: signTalliesSchema.optional(),
   /** Absent until the campaign is finished. */
   evidence: evidenceSchema.optional(),
@@ -395,16 +387,16 @@ export const campaignRecordSchema = z.object({
   since: z
     .object({ id: z.string(), new: z.array(z.string()), still: z.array(z.string()), gone: z.array(z.string()) })
     .optional(),
-  /** The state of the strategy, from which `--resume` and `assay merge` continue. Records of older versions may have none. */
+  /** The state of the strategy, from which `--resume` and `assay merge` continue. */
   plan: campaignPlanSchema.optional(),
-  /** Only in a certification. Absent in records of older versions. */
+  /** Only in a certification. */
   build: testedBuildSchema.optional(),
   tested: testedOptionsSchema.optional(),
   /** For a plan with `needs`: the standard scenarios that no valid or invalid run has played. */
   classics: standardScenariosSchema.optional(),
   /** Only for a server in the simulator. */
   sources: sourcesSchema.optional(),
-  /** Only in a hunt or a certification of a system that some backend can steer. Absent in records of older versions. */
+  /** Only in a hunt or a certification of a system that some backend can steer. */
   conformance: suiteSchema.optional(),
   search: searchSchema.optional(),
   hunt: huntStateSchema.optional(),
@@ -418,7 +410,7 @@ export const campaignRecordSchema = z.object({
   limits: limitsSchema.optional(),
   /** The limit of `--budget`, the titles of the runs for which there was no time, and whether episodes had none. */
   budget: z.object({ limitMs: z.number(), leftOut: z.array(z.string()), isUsedUp: z.boolean().optional() }).optional(),
-  /** Absent if all plugins are Assay's own, and in records of older versions. */
+  /** Absent if all plugins are Assay's own. */
   usersPlugins: usersPluginsSchema,
   /** The backends that a certification would have used by default, but that this machine lacks. */
   unavailable: z.array(z.object({ backend: z.string(), reason: z.string() })).optional(),
@@ -441,48 +433,18 @@ export type UnknownReason = z.infer<typeof unknownReasonSchema>;
 export type TallyRow = z.infer<typeof countSchema>;
 export type FoundFailure = z.infer<typeof foundFailureSchema>;
 
-type WithFolder = { readonly runId?: string | undefined } | undefined;
-type WithFolders = { readonly runIds?: readonly string[] | undefined };
-
-/**
- * The fields in which a record refers to runs. In `hunt.json`, `runs` holds counts, and `error` has the runs that were
- * not judged.
- */
-export interface RunReferences {
-  readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
-  readonly replaced?: readonly WithFolder[] | undefined;
-  readonly varied?: readonly WithFolder[] | undefined;
-  readonly failures?:
-    | readonly {
-        readonly smallest?: WithFolder;
-        readonly story?: WithFolder;
-        readonly variants?: readonly WithFolder[] | undefined;
-      }[]
-    | undefined;
-  readonly tally?: readonly WithFolders[] | undefined;
-  readonly error?: WithFolders | undefined;
-  readonly caveats?: Caveats | undefined;
-  readonly bugs?: Pick<BugsState, 'replays' | 'occurrences'> | undefined;
-  readonly search?: { readonly warnings?: readonly WithFolder[] | undefined } | undefined;
-}
-
-/**
- * The ids of all of a campaign's runs that have folders. It also works on the hunt or exploration file of an older
- * version.
- */
-export function storedRunsOf(owner: RunReferences): string[] {
-  const { runs, replaced = [], varied = [], failures = [], tally = [], error, search, caveats, bugs } = owner;
-  const shown = failures.flatMap(({ smallest, story, variants = [] }) => [smallest, story, ...variants]);
-  const listed: WithFolder[] = [
-    ...(Array.isArray(runs) ? runs : []),
+/** The ids of all of a campaign's runs that have folders. */
+export function storedRunsOf(campaign: CampaignRecord): string[] {
+  const { runs, replaced = [], varied = [], failures = [], tally, caveats, bugs } = campaign;
+  const listed = [
+    ...runs,
     ...replaced,
-    ...shown,
+    ...failures.flatMap(({ smallest, story, variants = [] }) => [smallest, story, ...variants]),
     ...(bugs ? [...bugs.replays, ...bugs.occurrences] : []),
-    ...(caveats?.counts.map(({ example }) => example) ?? search?.warnings ?? []),
+    ...caveats.counts.map(({ example }) => example),
     ...varied,
   ];
-  const counted = [...tally, error].flatMap((row) => row?.runIds ?? []);
-  return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...counted])];
+  return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...tally.flatMap((row) => row.runIds ?? [])])];
 }
 
 /** The id to which the campaign's runs link. Those of a shard are copied to a campaign that has no name yet. */

@@ -55,3 +55,5 @@ export const caveatsSchema = z.object({
 
 export type Caveats = z.infer<typeof caveatsSchema>;
 export type CaveatCount = Caveats['counts'][number];
+
+export const NO_CAVEATS: Caveats = { counts: [], checked: {} };

@@ -2,15 +2,9 @@ import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
-import { CAMPAIGN_FILES, type RunReferences, storedRunsOf } from './campaign-record.js';
-import {
-  EXPLORATION_FILE,
-  HISTORY_FILE,
-  HUNT_FILE,
-  REPORT_FILE,
-  type ResultsStore,
-  RUN_RECORD_FILE,
-} from './results.js';
+import { CAMPAIGN_RECORD_FILES } from './open-campaign.js';
+import { parseRecord } from './parse-record.js';
+import { HISTORY_FILE, REPORT_FILE, type ResultsStore, RUN_RECORD_FILE } from './results.js';
 
 /** A run, or a campaign or hunt with its runs, in the results folder. */
 export interface StoredResult {
@@ -102,7 +96,7 @@ function mayBeInProgress({ finished, changedMs }: StoredResult, nowMs: number): 
 }
 
 /** The files that mark a folder as a result: the records of campaigns, and that of a run. */
-const RECORDS = [CAMPAIGN_FILES.json, HUNT_FILE, EXPLORATION_FILE, RUN_RECORD_FILE];
+const RECORDS = [...CAMPAIGN_RECORD_FILES, RUN_RECORD_FILE];
 
 /** Deletes a result. Its record goes last, so that an interrupted deletion can be repeated. */
 export function deleteResult(store: ResultsStore, id: string): void {
@@ -116,7 +110,8 @@ export function deleteResult(store: ResultsStore, id: string): void {
 
 function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   const folder = join(store.path, id);
-  const read = (name: string) => tryOrUndefined<AnyRecord>(() => JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  const read = (name: string) =>
+    tryOrUndefined<AnyRecord>(() => parseRecord(readFileSync(join(folder, name), 'utf8')) as AnyRecord);
   const record = RECORDS.map(read).find((found) => found !== undefined);
   // Require the record's id to match the folder's name. This excludes foreign files with the same name, and copies that
   // the user has renamed.
@@ -124,9 +119,15 @@ function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   return {
     id,
     ...measure(folder),
-    runs: storedRunsOf(record),
+    runs: [...new Set(runIdsIn(record))],
     finished: record.finished === true && !isBeingReported(folder),
   };
+}
+
+/** The runs that a record names anywhere. This needs no schema, so a record of any format keeps its runs, even if it is damaged. */
+function runIdsIn(value: unknown, key = ''): string[] {
+  if (typeof value === 'string') return key === 'runId' || key === 'runIds' ? [value] : [];
+  return Object.entries(value ?? {}).flatMap(([name, each]) => runIdsIn(each, Array.isArray(value) ? key : name));
 }
 
 /**
@@ -138,7 +139,7 @@ function isBeingReported(folder: string): boolean {
   return names.some((name) => name.endsWith('.tmp')) || (names.includes(HISTORY_FILE) && !names.includes(REPORT_FILE));
 }
 
-interface AnyRecord extends RunReferences {
+interface AnyRecord {
   readonly format?: unknown;
   readonly id?: unknown;
   readonly finished?: unknown;

@@ -4,11 +4,14 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { loadPackage } from '../../core/modules/load-package.js';
+import { type FORMATS, refuseNewerFormat } from './formats.js';
 import { parseRecord } from './parse-record.js';
 
 const jsonc = (): typeof Jsonc => loadPackage('jsonc-parser');
 
 interface Words {
+  /** Absent for a file without a format. */
+  readonly kind?: keyof typeof FORMATS;
   /** What the file is not if it does not fit the schema: "a schedule". */
   readonly what: string;
   readonly wayOut: string;
@@ -23,7 +26,7 @@ export function parseEditedJson<Schema extends z.ZodType>(
   file: string,
   text: string,
   schema: Schema,
-  { what, wayOut }: Words,
+  { kind, what, wayOut }: Words,
 ): z.output<Schema> {
   const lineAt = (offset: number) => `line ${text.slice(0, offset).split('\n').length}`;
   refuseMergeConflict(file, text);
@@ -34,6 +37,7 @@ export function parseEditedJson<Schema extends z.ZodType>(
     const message = `${file} is not JSON, in ${lineAt(offsetOfError(text))}: ${messageOf(error)}`;
     throw new AssayError('bad-file', message, wayOut, { cause: error });
   }
+  if (kind) refuseNewerFormat(file, json, kind);
   const { data, error } = schema.safeParse(json);
   if (!error) return data;
   // An unknown key comes first: if it is misspelt, it explains why another is missing.

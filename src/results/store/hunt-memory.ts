@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { messageOf } from '../../core/kernel/errors.js';
 import { readText } from '../../core/reading/read-text.js';
 import { parseEditedJson } from './edited-json.js';
+import { anyFormatSchema, FORMATS } from './formats.js';
 import { writeFileAtomically } from './results.js';
 import { runOptionsSchema } from './run-record.js';
 
@@ -32,7 +33,7 @@ export const rememberedEpisodeSchema = runOptionsSchema.pick({ nodes: true, neme
 
 /** What the hunts of all nights have tried and reached. It guides the next hunt, and is no evidence for a verdict. */
 export const huntMemorySchema = z.object({
-  format: z.literal(1, 'is from a newer version of Assay'),
+  format: anyFormatSchema('memory'),
   nights: natural,
   /** Names the last night, so that one which is resumed or merged again is not added twice. */
   lastNight: z.string(),
@@ -64,7 +65,7 @@ export type RememberedEpisode = z.infer<typeof rememberedEpisodeSchema>;
 export type Seen = z.infer<typeof seenSchema>;
 
 export const EMPTY_MEMORY: HuntMemory = {
-  ...{ format: 1, nights: 0, lastNight: '', build: 0, flags: '', cpuMs: 0, sinceNewMs: 0 },
+  ...{ format: FORMATS.memory, nights: 0, lastNight: '', build: 0, flags: '', cpuMs: 0, sinceNewMs: 0 },
   ...{ sources: {}, tried: {}, played: {}, situations: {}, points: {}, episodes: [] },
 };
 
@@ -101,7 +102,13 @@ export function readMemory(folder: string): ReadMemory {
   const file = join(folder, MEMORY_FILE);
   if (!existsSync(file)) return {};
   try {
-    return { memory: parseEditedJson(file, readText(file), huntMemorySchema, { what: "a hunt's memory", wayOut: '' }) };
+    return {
+      memory: parseEditedJson(file, readText(file), huntMemorySchema, {
+        kind: 'memory',
+        what: "a hunt's memory",
+        wayOut: '',
+      }),
+    };
   } catch (error) {
     return { damage: messageOf(error) };
   }

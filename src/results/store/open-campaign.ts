@@ -1,10 +1,13 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { z } from 'zod';
+import { AssayError } from '../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
-import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from './campaign-record.js';
-import { parseRecord } from './parse-record.js';
-import type { ResultsStore, RunFolder } from './results.js';
+import { CAMPAIGN_FILES, type CampaignRecord } from './campaign-record.js';
+import { readRecordFile } from './parse-record.js';
+import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, type RunFolder } from './results.js';
+import { storedCampaignSchema } from './upgrade/campaign.js';
+import { storedExplorationSchema, storedHuntSchema } from './upgrade/searches.js';
 
 /**
  * Opens a campaign by its id, a unique prefix of its id, its folder, or `latest`.
@@ -32,22 +35,28 @@ export function campaignIn(store: ResultsStore, id: string): CampaignRecord | un
   return tryOrUndefined(() => readCampaign(join(store.path, id, CAMPAIGN_FILES.json)));
 }
 
+/** The files that may hold a campaign's record, the present one first. */
+const SCHEMAS: Readonly<Record<string, z.ZodType<CampaignRecord>>> = {
+  [CAMPAIGN_FILES.json]: storedCampaignSchema,
+  [HUNT_FILE]: storedHuntSchema,
+  [EXPLORATION_FILE]: storedExplorationSchema,
+};
+
+export const CAMPAIGN_RECORD_FILES: readonly string[] = Object.keys(SCHEMAS);
+
+/** The path of the campaign's record in this folder, if it has one. */
+export function campaignFileIn(folder: string): string | undefined {
+  return CAMPAIGN_RECORD_FILES.map((name) => join(folder, name)).find(existsSync);
+}
+
 /** @throws AssayError `bad-file` */
 export function readCampaign(file: string): CampaignRecord {
-  try {
-    return campaignRecordSchema.parse(parseRecord(readFileSync(file, 'utf8')));
-  } catch (error) {
-    throw new AssayError(
-      'bad-file',
-      `${file} is not the record of a campaign: ${messageOf(error)}`,
-      '`assay serve` lists all campaigns.',
-      { cause: error },
-    );
-  }
+  const words = { what: 'the record of a campaign', wayOut: '`assay serve` lists all campaigns.' };
+  return readRecordFile(file, SCHEMAS[basename(file)] ?? storedCampaignSchema, { kind: 'campaign', ...words });
 }
 
 /**
- * The error for a campaign that cannot be resumed, because another command made it or an older version stored no plan.
+ * The error for a campaign that cannot be resumed, because another command made it or it has no plan.
  */
 export function cannotResume(
   { id, system, profile, command, search, proof, plan }: CampaignRecord,

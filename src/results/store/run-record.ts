@@ -13,7 +13,6 @@ import { judgedPropertySchema } from './properties.js';
 import { scheduleSchema } from './schedule.js';
 import { playedScriptSchema } from './scripts.js';
 import { configurationSchema } from './setup.js';
-import { withoutOlderSwitches } from './upgrade/options.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** With more, programs only start more threads, which still run one at a time. */
@@ -109,7 +108,7 @@ export const checkResultSchema = z.object({
   lacks: z.string().optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
-  /** Findings that do not count as violations. Absent if there is none, and in runs of older releases. */
+  /** Findings that do not count as violations. Absent if there is none. */
   marked: z.array(markedFindingSchema).readonly().optional(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
   properties: z.array(judgedPropertySchema).readonly().optional(),
@@ -250,9 +249,6 @@ export const runOptionsSchema = z.object({
 
 export type RunOptions = z.infer<typeof runOptionsSchema>;
 
-/** For the options of a run that may be played again. */
-export const storedOptionsSchema = z.preprocess(withoutOlderSwitches, runOptionsSchema);
-
 /** The options that `assay run --turn-off` takes. */
 export const SWITCHES = ['pinsHost', 'sparesRequests'] as const satisfies readonly (keyof RunOptions)[];
 
@@ -308,14 +304,14 @@ export type EarlyEnd = z.infer<typeof cutSchema>;
 export const runRecordSchema = z.object({
   format: z.literal(FORMATS.run),
   id: z.string(),
-  /** The id of the campaign that made the run. Absent in a shard, and in records of older versions. */
+  /** The id of the campaign that made the run. Absent in a shard. */
   campaign: z.string().optional(),
   /** Present if a campaign made the run while it shrank another. */
   isShrunk: z.boolean().optional(),
   /** Present if it counts as too little evidence that all faults missed the leader, as in a certification. */
   mustStrikeLeader: z.boolean().optional(),
   options: runOptionsSchema,
-  /** The names of those `systemOptions` that have their default values. Titles omit them. Absent in older records. */
+  /** The names of those `systemOptions` that have their default values. Titles omit them. */
   optionsAtDefault: z.array(z.string()).optional(),
   /** The system's words for roles and terms. Absent for the defaults (`LEADER_WORDS`). */
   words: nodeVocabularySchema.optional(),
@@ -325,7 +321,7 @@ export const runRecordSchema = z.object({
   ownSpecification: z.string().optional(),
   /** The known bug with which the nodes started (`--mutant`), if it is a patch. */
   mutant: z.object({ name: z.string(), summary: z.string(), origin: z.string(), patch: z.string() }).optional(),
-  /** What Assay may have done to the members. Absent if it changed nothing, and in runs of older releases. */
+  /** What Assay may have done to the members. Absent if it changed nothing. */
   memberChanges: z
     .object({
       firstUs: z.number(),
@@ -335,7 +331,7 @@ export const runRecordSchema = z.object({
     .optional(),
   /** True if the trace checkers could assume that the nodes' clocks show the run's time. */
   steadyClocks: z.boolean().optional(),
-  /** Whether the trace checkers could judge timers. Absent in runs that predate those checks. */
+  /** Whether the trace checkers could judge timers. */
   virtualTime: z.boolean().optional(),
   /** The base folder for relative paths in the options. Present only if the nodes are programs. */
   workingFolder: z.string().optional(),
@@ -348,7 +344,7 @@ export const runRecordSchema = z.object({
   /** Duration of the run in its own time, which is virtual in the simulator. `wallMs` is the real time that it took. */
   durationUs: z.number(),
   wallMs: z.number(),
-  /** When each episode began. Absent in a run without episodes, and in runs of older releases. */
+  /** When each episode began. Absent in a run without episodes. */
   episodeStartsUs: z.array(z.number()).optional(),
   /** The scripts in Raft's words that it has played to their end, or up to its first violation. */
   cases: z.array(caseResultSchema).optional(),
@@ -398,14 +394,11 @@ export const runRecordSchema = z.object({
   facts: z.record(z.string(), z.string()),
   /** The command that repeats the run. */
   replay: z.string(),
-  /**
-   * SHA-256 of the structured fields of all events. Only in the simulator, where equal seeds give equal hashes. Older
-   * versions hashed the text of events too.
-   */
+  /** SHA-256 of the structured fields of all events. Only in the simulator, where equal seeds and revisions give equal hashes. */
   streamHash: z.string().optional(),
   /** Only in the simulator: the simulator's `REVISION`. Absent in records of the first revision. */
   revision: z.number().int().optional(),
-  /** Absent if Assay's own host runs the nodes, and in records of older versions. */
+  /** Absent if Assay's own host runs the nodes. */
   configuration: configurationSchema.optional(),
   /** Absent if the run was not cut off. */
   cutOff: cutSchema.optional(),

@@ -6,10 +6,11 @@ import { textOf } from '../../core/reading/encoding.js';
 import { isFile } from '../../core/reading/files.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
 import { parseEditedJson } from './edited-json.js';
+import { FORMATS } from './formats.js';
 import { RUN_RECORD_FILE } from './results.js';
 import { type RunOptions, runOptionsSchema } from './run-record.js';
 import { type Schedule, scheduleSchema } from './schedule.js';
-import { withoutOlderSwitches } from './upgrade/options.js';
+import { upgradeSchedule } from './upgrade/schedule.js';
 
 export const SCHEDULE_FILE = 'schedule.json';
 export const STORY_FILE = 'story.txt';
@@ -17,10 +18,10 @@ export const STORY_FILE = 'story.txt';
 export type ScheduledRun = RunOptions & { readonly schedule: Schedule };
 
 const fileSchema = z.preprocess(
-  withoutOlderSwitches,
+  upgradeSchedule,
   runOptionsSchema
     .omit({ nemeses: true })
-    .extend({ format: z.literal(1), schedule: scheduleSchema })
+    .extend({ format: z.literal(FORMATS.schedule), schedule: scheduleSchema })
     .strict(),
 );
 
@@ -35,14 +36,18 @@ export function scheduleText({ nemeses: _, schedule, ...options }: ScheduledRun)
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => `${indent}"${name}": ${inLines(value)}`)
       .join(',\n');
-  return `{\n${fields({ format: 1, ...options }, '  ')},\n  "schedule": {\n${fields(schedule, '    ')}\n  }\n}\n`;
+  return `{\n${fields({ format: FORMATS.schedule, ...options }, '  ')},\n  "schedule": {\n${fields(schedule, '    ')}\n  }\n}\n`;
 }
 
 /** @throws AssayError `not-found` or `bad-file`, naming the file, the line and the key */
 export async function readScheduleFile(file: string): Promise<ScheduledRun> {
   const text = textOf(await buffer(readBytes(file)), file);
   const wayOut = `Correct the file, or run \`assay shrink RUN\` to write a new ${SCHEDULE_FILE}.`;
-  const { format: _, ...options } = parseEditedJson(file, text, fileSchema, { what: 'a schedule', wayOut });
+  const { format: _, ...options } = parseEditedJson(file, text, fileSchema, {
+    kind: 'schedule',
+    what: 'a schedule',
+    wayOut,
+  });
   return { ...options, nemeses: [] };
 }
 

@@ -4,7 +4,7 @@ import { changeReachSchema, changeSchema } from './change.js';
 import { faultGridSchema } from './fault-grid.js';
 import { nightLogSchema } from './night-log.js';
 import { triggerCountsSchema } from './occurrences.js';
-import { commandCountsSchema, runOptionsSchema, storedOptionsSchema } from './run-record.js';
+import { commandCountsSchema, runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import { setupSchema } from './setup.js';
 import { timeSpentSchema } from './time-spent.js';
@@ -13,16 +13,6 @@ const natural = z.number().int().nonnegative();
 
 /** The one workload of all runs of a campaign, with the options that the user gave. */
 export const chosenWorkloadSchema = z.object({ name: z.string(), options: z.record(z.string(), z.unknown()) });
-
-/** The runs of a search in which one checker warned, and the first of them. */
-const warningSchema = z.object({
-  checker: z.string(),
-  runs: z.number().int().positive(),
-  title: z.string(),
-  summary: z.string(),
-  replay: z.string(),
-  runId: z.string().optional(),
-});
 
 /** The budgets with which a hunt just reaches each goal, at its measured pace. */
 const huntEstimateSchema = z.object({
@@ -42,12 +32,7 @@ export const searchChoicesSchema = z.object({
   /** The only nemeses, with the options that stay fixed. Default: any. */
   nemeses: z.array(chosenWorkloadSchema).readonly().optional(),
   /** The nemeses, kinds of fault, kinds of damage and sources that are left out. */
-  without: z
-    .array(z.string())
-    // Older hunts may name a source that is gone. It would keep them from being resumed.
-    .overwrite((names) => names.filter((name) => name !== 'faults-in-states'))
-    .readonly()
-    .optional(),
+  without: z.array(z.string()).readonly().optional(),
   /** For guests: the number of traitors, whatever the system promises. */
   withTraitors: natural.optional(),
   /** Whether power failures may damage files in every way that POSIX allows. */
@@ -71,14 +56,14 @@ export const searchSchema = searchChoicesSchema.extend({
   /** Operations and injected faults of all runs. */
   operations: natural,
   faults: natural,
-  /** The confirmed faults by kind, and the episodes. Absent in records of older releases. */
+  /** The confirmed faults by kind, and the episodes. */
   faultKinds: z.record(z.string(), natural).optional(),
   episodes: natural.optional(),
-  /** Absent in records of older versions. If such a search was resumed, it lacks the earlier runs. */
+  /** It lacks the runs of a resumed search that had no grid. */
   grid: faultGridSchema.optional(),
-  /** Hunts only: the workloads and the kinds of fault that its runs may have. Absent in records of older versions. */
+  /** Hunts only: the workloads and the kinds of fault that its runs may have. */
   possible: z.object({ workloads: z.array(z.string()), faults: z.array(z.string()) }).optional(),
-  /** Hunts only. Absent until a run has shown its pace, and in records of older versions. */
+  /** Hunts only. Absent until a run has shown its pace. */
   estimate: huntEstimateSchema.optional(),
   /** How often a node was spared a fault, because its run had as many faulty nodes as the system tolerates. */
   spared: natural.optional(),
@@ -87,8 +72,6 @@ export const searchSchema = searchChoicesSchema.extend({
   /** Runs of guests that gave the same events when they were made twice. */
   twice: natural.optional(),
   spentMs: timeSpentSchema.optional(),
-  /** Only in records of older versions, which have no `caveats`. */
-  warnings: z.array(warningSchema).optional(),
   /**
    * `read` counts the runs whose messages could be read as Raft's, and `unread` the others. `lacked` says what the
    * check of messages lacked in an unread run.
@@ -100,7 +83,7 @@ export const searchSchema = searchChoicesSchema.extend({
 
 /** The names of the standard scenarios that a hunt has not played, and of those among them that its cluster cannot have. */
 export const standardScenariosSchema = z.object({
-  /** Those that it set out to play, in their order. Absent in records of older versions. */
+  /** Those that it set out to play, in their order. */
   all: z.array(z.string()).optional(),
   unplayed: z.array(z.string()),
   /** Those that have had their turn in vain, so more time would not help: no fault took effect, or the hunt avoided one. */
@@ -119,7 +102,6 @@ const cameTrueSchema = z.object({ assertion: z.string(), episode: z.number().opt
 export type TrueAssertions = z.infer<typeof cameTrueSchema>;
 
 export const huntStateSchema = z.object({
-  /** Absent in hunts of older releases. */
   classics: standardScenariosSchema.optional(),
   /** In a hunt of test commands: what became of each, and how many runs reached an `eventually_` or a `finally_`. */
   commands: z.object({ counts: commandCountsSchema, closed: natural }).optional(),
@@ -235,13 +217,13 @@ const trySchema = z.object({
 
 const numberedTrySchema = trySchema.extend({ number: natural });
 
-/** The setup that had the failure, and the one to be proved. Absent in proofs of older versions. */
+/** The setup that had the failure, and the one to be proved. */
 const setupsSchema = z.object({ failedOn: setupSchema.optional(), triedOn: setupSchema.optional() });
 
 /** A failure that a proof plays over nearby timings. */
 const triedFailureSchema = setupsSchema.extend({
   failure: failureSchema,
-  options: storedOptionsSchema,
+  options: runOptionsSchema,
   /** The tries of the build that had the failure, and of the one to be proved. */
   before: z.array(numberedTrySchema),
   after: z.array(numberedTrySchema),

@@ -44,10 +44,7 @@ function bySimplicity(left: CampaignRun, right: CampaignRun): number {
   );
 }
 
-/**
- * Whether two runs have the same cause. Records of older versions have no `failure`, so for them only the rule is
- * compared.
- */
+/** Runs without a `failure`, such as unknown ones, are compared by the name of their cause. */
 export function haveSameCause(left: Omit<CampaignRun, 'runId'>, right: Omit<CampaignRun, 'runId'>): boolean {
   if (left.failure && right.failure) return sameFailure(left.failure, right.failure);
   return (
@@ -62,13 +59,8 @@ export function brokenRules(runs: readonly CampaignRun[]): string[] {
   ];
 }
 
-/**
- * The name of a run's cause. Older records do not store it, so this falls back to the checker that decided the verdict.
- */
-export function causeOf({ cause, checks, verdict }: Omit<CampaignRun, 'runId'>): string {
-  // Older records have another name for this cause.
-  if (cause === 'the harness stopped') return STOPPED_EARLY_CAUSE;
-  return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED_EARLY_CAUSE;
+export function causeOf({ cause = STOPPED_EARLY_CAUSE }: Pick<CampaignRun, 'cause'>): string {
+  return cause;
 }
 
 /** Which violations are new, gone or still there since an earlier campaign of the same kind. */

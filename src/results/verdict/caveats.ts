@@ -1,7 +1,6 @@
 // Counts what a verdict leaves out. Runs, campaigns and shards all add up in the same way.
 import { groupBy } from '../../core/kernel/maps.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../store/caveats.js';
 import type { RunRecord } from '../store/run-record.js';
 import { expectedEffectOf } from './expected-effects.js';
@@ -51,27 +50,6 @@ export function caveatsOfRun(checks: readonly Check[], run: Example): Caveats {
     counts: [...countMarked(checks, run), ...new Map(ofChecks.map((row) => [keyOf(row), row])).values()],
     checked: Object.fromEntries(checks.map(({ checker }) => [checker, 1])),
   };
-}
-
-/** Records of older versions have only the caveats of their listed runs, and the warnings of a search. */
-export function caveatsOf({ caveats, runs, search }: CampaignRecord): Caveats {
-  if (caveats) return withExpectedEffects(caveats);
-  const warned = (search?.warnings ?? []).map(({ checker, runs: times, ...example }): Caveats => {
-    return { counts: [{ reason: 'warning', checker, times, runs: times, example }], checked: { [checker]: times } };
-  });
-  const listed = runs.map(({ checks, title, replay, runId }) => caveatsOfRun(checks, { title, replay, runId }));
-  return sumOfCaveats([...warned, ...listed]);
-}
-
-/** Before version 1.0, the expected effects of faults were stored as findings. Reason and message still tell them apart. */
-function withExpectedEffects(caveats: Caveats): Caveats {
-  const counts = caveats.counts.map((row) => {
-    const { checker, reason, message } = row;
-    if (row.expected || reason === 'warning' || reason === 'not-judged') return row;
-    const expected = expectedEffectOf(checker, { reason, message });
-    return expected ? { ...row, expected } : row;
-  });
-  return { ...caveats, counts };
 }
 
 export function sumOfCaveats(parts: readonly Caveats[]): Caveats {

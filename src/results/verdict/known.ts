@@ -8,7 +8,7 @@ import type { FailureOccurrence } from '../store/occurrences.js';
 import { failureOf, nameOf, sameFailure } from './failure.js';
 import { type CampaignRequirements, overallVerdict } from './judge.js';
 import { causeAmong, hasNewTrigger, occurrenceOfFailure } from './occurrences.js';
-import { byVerdict, countRuns, type RunTally, tallyOf } from './tally.js';
+import { byVerdict, countRuns, type RunTally } from './tally.js';
 import { neededTriggerOf } from './triggers.js';
 
 /** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
@@ -36,7 +36,7 @@ export function listedFailures({ known }: Pick<CampaignRecord, 'known'>): KnownF
 export function describeKnownRuns(campaign: CampaignRecord): string | undefined {
   const { known, plan } = campaign;
   if (!known?.runs) return undefined;
-  const all = countRuns(tallyOf(campaign));
+  const all = countRuns(campaign.tally);
   const rest =
     known.runs < all
       ? `Without those runs, the verdict is ${verdictForCi(campaign)}.`
@@ -59,7 +59,7 @@ export function describeKnown(entry: KnownFailuresState['failures'][number], cam
   const advice = near
     ? `${nameOf(near)} (${near.checker}) did occur: is the entry meant for that failure?`
     : 'this does not prove a fix. To track fixes, use `--bugs`';
-  return `${name} did not occur in ${count(countRuns(tallyOf(campaign)), 'run')}; ${advice}`;
+  return `${name} did not occur in ${count(countRuns(campaign.tally), 'run')}; ${advice}`;
 }
 
 /** Records places of an exploration's failure. An entry for `--known` matches only with its place. */

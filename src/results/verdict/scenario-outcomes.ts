@@ -1,5 +1,4 @@
 import type { CampaignRecord } from '../store/campaign-record.js';
-import { countRuns } from './tally.js';
 
 /**
  * What has become of a standard scenario. `earlier`: it ran on an earlier night. `waiting`: a longer hunt would play it.
@@ -9,22 +8,16 @@ export const SCENARIO_OUTCOMES = ['ran', 'earlier', 'waiting', 'ineffective', 'i
 
 export type ScenarioOutcome = (typeof SCENARIO_OUTCOMES)[number];
 
-/** Records of older versions do not say which scenarios have had their turn. After this many runs or episodes, all have. */
-const ALL_HAD_A_TURN = 24;
-
-/** The standard scenarios of a hunt, in their order. A record of an older version names only those that did not run. */
+/** The standard scenarios of a hunt, in their order. */
 export function scenarioOutcomesOf({
   hunt,
-  search,
-  tally = [],
 }: CampaignRecord): { readonly name: string; readonly outcome: ScenarioOutcome }[] {
   if (!hunt?.classics) return [];
-  const { all, unplayed, impossible, ineffective = [], interrupted = [], earlier = [] } = hunt.classics;
-  const hadAllTurns = !all && (search?.episodes ?? countRuns(tally)) >= ALL_HAD_A_TURN;
+  const { all, unplayed, impossible, ineffective = [], earlier = [] } = hunt.classics;
   const outcomeOf = (name: string): ScenarioOutcome => {
     if (!unplayed.includes(name)) return 'ran';
     if (impossible.includes(name)) return 'impossible';
-    if (ineffective.includes(name) || (hadAllTurns && !interrupted.includes(name))) return 'ineffective';
+    if (ineffective.includes(name)) return 'ineffective';
     return earlier.includes(name) ? 'earlier' : 'waiting';
   };
   return (all ?? unplayed).map((name) => ({ name, outcome: outcomeOf(name) }));

@@ -1,12 +1,6 @@
 import type { Verdict } from '../../core/contracts/checker.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import {
-  type CampaignRecord,
-  type CampaignRun,
-  type TallyRow,
-  UNKNOWN_REASONS,
-  type VariedRun,
-} from '../store/campaign-record.js';
+import { type CampaignRecord, type CampaignRun, type TallyRow, UNKNOWN_REASONS } from '../store/campaign-record.js';
 import type { UnknownReason } from './unknown-reason.js';
 import { mayBeBug, mayRepeat, UNKNOWN_POLICIES } from './unknowns.js';
 
@@ -46,28 +40,20 @@ export function sumOf(rows: Iterable<TallyRow>): TallyRow[] {
   return [...sums.values()];
 }
 
-/** The tally of a campaign. Records of older versions have none, but list each run. */
-export function tallyOf(campaign: CampaignRecord): RunTally {
-  return campaign.tally ?? tallyOfLists(campaign);
-}
-
 /** The tally of a campaign that lists each run. */
-export function tallyOfLists({ runs, replaced = [], varied = [], profile }: CampaignRecord): TallyRow[] {
-  const stored = (run: CampaignRun, role: TallyRow['role']) =>
-    tallyRowOf({ ...run, doubt: unknownReasonOfListed(run) }, role);
+export function tallyOfLists(campaign: Pick<CampaignRecord, 'runs' | 'replaced' | 'varied' | 'profile'>): TallyRow[] {
+  const { runs, replaced = [], varied = [], profile } = campaign;
   // A proof only needs enough clean runs, so extra runs that were inconclusive by bad luck do not count against it.
   const isSpare = (run: CampaignRun) =>
-    (profile === 'prove-fix' && mayRepeat(unknownReasonOfListed(run), { virtualTime: false })) ||
+    (profile === 'prove-fix' && mayRepeat(run.doubt, { virtualTime: false })) ||
     // A run that the budget stopped is not required either. It is listed with the runs that were skipped for lack of
     // time.
     run.stoppedBy === 'budget' ||
     isUncountedSample(run);
   return sumOf([
-    ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
-    ...replaced.map((run) => stored(run, 'replaced')),
-    ...varied.map((run) =>
-      tallyRowOf({ ...run, doubt: unknownReasonOfVaried(run), replay: run.doubt?.replay }, 'drawn'),
-    ),
+    ...runs.map((run) => tallyRowOf(run, isSpare(run) ? 'drawn' : 'required')),
+    ...replaced.map((run) => tallyRowOf(run, 'replaced')),
+    ...varied.map((run) => tallyRowOf({ ...run, replay: run.doubt?.replay }, 'drawn')),
   ]);
 }
 
@@ -77,26 +63,6 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
  */
 export function isUncountedSample({ episodes, doubt }: CampaignRun): boolean {
   return episodes !== undefined && doubt !== undefined && !mayBeBug(doubt);
-}
-
-/** Why a listed run is unknown. For records of older versions, which store no `doubt`, it is inferred from the checks. */
-export function unknownReasonOfListed(run: CampaignRun): UnknownReason | undefined {
-  if (run.verdict !== 'unknown' || run.doubt) return run.doubt;
-  const open = run.checks.filter(({ verdict }) => verdict === 'unknown');
-  const undecided = open.find(({ checker }) => checker !== 'evidence');
-  const { checker, summary } = (run.nodesNotBack ? undefined : undecided) ?? open.at(-1) ?? {};
-  if (run.stoppedBy || summary === undefined) return { reason: 'harness', summary: run.headline };
-  const lesser = run.probeFailed ? 'probe-failed' : 'thin-evidence';
-  return { reason: run.nodesNotBack ? 'node-not-back' : undecided ? 'undecided' : lesser, checker, summary };
-}
-
-/**
- * Why a varied run is unknown. Records of older versions have no reason, and for too little evidence no `doubt` at all.
- */
-function unknownReasonOfVaried({ doubt }: VariedRun): UnknownReason {
-  if (doubt === undefined)
-    return { reason: 'thin-evidence', checker: 'evidence', summary: 'The run tested too little.' };
-  return { ...doubt, reason: doubt.reason ?? (doubt.checker === 'evidence' ? 'node-not-back' : 'undecided') };
 }
 
 /** Total number of runs in the rows for which `has` is true. */
@@ -151,6 +117,6 @@ function describeRepeated(tally: RunTally): string {
  */
 export function describeStop(campaign: CampaignRecord): string {
   const { progress } = campaign;
-  if (progress === undefined) return `after ${count(countRuns(tallyOf(campaign)), 'run')}`;
+  if (progress === undefined) return `after ${count(countRuns(campaign.tally), 'run')}`;
   return progress.of > progress.done ? `with ${count(progress.of - progress.done, 'run')} remaining` : 'before its end';
 }

@@ -43,7 +43,7 @@ export function describeAvoided({ hunt }: CampaignRecord): string | undefined {
 }
 
 /** Says how many runs gave up a wait. Undefined if none did. */
-export function describeGivenUp({ tally = [] }: CampaignRecord): string | undefined {
+export function describeGivenUp({ tally }: CampaignRecord): string | undefined {
   const runs = countRuns(tally, ({ reason }) => reason === 'gave-up');
   if (runs === 0) return undefined;
   return `To save time, ${count(runs, 'run')} gave up a wait like that of a stored failure, and got no verdict. Another bug may be behind such a wait, so hunt again after your fix.`;

@@ -4,9 +4,8 @@ import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { isCertification } from '../report/campaign/kind.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { PropertyRow } from '../store/properties.js';
-import { caveatsOf } from '../verdict/caveats.js';
 import { verdictForCi } from '../verdict/known.js';
-import { byVerdict, tallyOf } from '../verdict/tally.js';
+import { byVerdict } from '../verdict/tally.js';
 import { caveatRows, describeExpected, describeToReview } from './describe-caveats.js';
 import { joinByReason } from './describe-left-out.js';
 import { describeUnplayedScenarios } from './describe-unplayed-scenarios.js';
@@ -45,8 +44,8 @@ export function notTestedOf(campaign: CampaignRecord): string[] {
 
 /** "3 runs were inconclusive. 2 findings to review. 104 exits after disk faults, as expected." Undefined if there is none of these. */
 export function describeSetAside(campaign: CampaignRecord): string | undefined {
-  const { unknown } = byVerdict(tallyOf(campaign));
-  const caveats = caveatsOf(campaign);
+  const { unknown } = byVerdict(campaign.tally);
+  const { caveats } = campaign;
   const parts = [
     unknown > 0 && `${count(unknown, 'run was', 'runs were')} inconclusive`,
     describeToReview(caveats),
@@ -62,7 +61,7 @@ export function describeReleaseAdvice(campaign: CampaignRecord, rows: readonly P
   const broken = enumerated(having('broken').map((name) => `“${name}”`));
   if (verdict === 'invalid') return `Do not ship this build: it violates ${broken || 'a check'}.`;
   if (verdict === 'unknown') return 'Do not ship on this result: the runs allow no verdict.';
-  const warnings = caveatRows(caveatsOf(campaign)).warnings.length;
+  const warnings = caveatRows(campaign.caveats).warnings.length;
   const steps = [
     ...(isCertification(campaign) && campaign.profile === 'quick' ? ['run the longer `--profile standard`'] : []),
     ...(warnings > 0 ? [`read the ${warnings > 1 ? `${grouped(warnings)} warnings` : 'warning'}`] : []),

@@ -21,7 +21,7 @@ export function describeUnplayedScenarios(record: CampaignRecord): string | unde
   return `${some} never ran. ${describeWayToAll(record)}`;
 }
 
-function describeWayToAll({ search, tally = [], finished }: CampaignRecord): string {
+function describeWayToAll({ search, tally, finished }: CampaignRecord): string {
   const { runLimit = Number.POSITIVE_INFINITY, estimate } = search ?? {};
   const { scenariosMs, scenariosRuns = 0 } = estimate ?? {};
   const hasMadeAllRuns = countRuns(tally) >= runLimit;

@@ -38,13 +38,13 @@ export async function examine(project: string): Promise<Findings> {
 /** Reads each record, verifies a certificate with its runs, and reports other runs. Returns the runs that failed. */
 async function openResults(folder: string, { results }: Findings): Promise<string[]> {
   const entries = await listResults(new ResultsStore(join(folder, 'results')));
-  const isCertified = entries.some((entry) => entry.kind === 'campaign' && entry.hasCertificate);
+  const isCertified = entries.some((entry) => entry.kind === 'campaign' && entry.files.includes('certificate.json'));
   for (const entry of entries) {
     let problem = entry.kind === 'broken' ? entry.reason : undefined;
     if (entry.kind === 'run' && !isCertified) problem = await problemOfReport(entry.run, folder);
     if (entry.kind === 'campaign') {
       renderCampaignHtml(entry.campaign);
-      if (entry.hasCertificate) problem = await problemOfCertificate(entry.id, folder);
+      if (entry.files.includes('certificate.json')) problem = await problemOfCertificate(entry.id, folder);
     }
     results.push({ name: entry.id, problem });
   }

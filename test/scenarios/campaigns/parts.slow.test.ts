@@ -56,7 +56,7 @@ describe('a campaign in parts', () => {
       SMALL,
       await smallEnvironment({ signal: AbortSignal.abort(), shard: { index: 1, of: 4 } }),
     );
-    const older = JSON.stringify(stopped.record, (name, value) =>
+    const older = JSON.stringify({ ...stopped.record, format: 1 }, (name, value) =>
       ['plugins', 'variedRuns'].includes(name) ? undefined : value,
     );
     writeFileSync(`${stopped.folder}/campaign.json`, older);

@@ -16,7 +16,7 @@ import type { Session } from '../../../src/cli/session.js';
 import { CAMPAIGN_FILES, type CampaignRecord, UNKNOWN_REASONS } from '../../../src/results/store/campaign-record.js';
 import { openCampaign, readCampaign } from '../../../src/results/store/open-campaign.js';
 import { RUN_RECORD_FILE } from '../../../src/results/store/results.js';
-import { byReason, byVerdict, countRuns, tallyOf } from '../../../src/results/verdict/tally.js';
+import { byReason, byVerdict, countRuns } from '../../../src/results/verdict/tally.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { sized } from '../../support/nightly.js';
@@ -46,7 +46,7 @@ function search(perform: typeof explore, options: Parameters<typeof explore>[0],
     start: (environment, runs = all) => perform(options, { ...environment, runs }),
     resume({ folder }, environment) {
       const earlier = readCampaign(join(folder, 'campaign.json'));
-      return perform(options, { ...environment, earlier, runs: all && all - countRuns(tallyOf(earlier)) });
+      return perform(options, { ...environment, earlier, runs: all && all - countRuns(earlier.tally) });
     },
   };
 }
@@ -129,7 +129,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
           return made.at(-1) as Ending;
         });
         const { record, folder } = await kind.start(await environment({ pool, failFast }), 20);
-        const tally = tallyOf(readCampaign(join(folder, 'campaign.json')));
+        const { tally } = readCampaign(join(folder, 'campaign.json'));
         const invalid = made.filter((each) => typeof each !== 'string').length;
         const valid = made.filter((each) => each === 'valid').length;
         expect(byVerdict(tally)).toEqual({ valid, invalid, unknown: made.length - valid - invalid });
@@ -165,7 +165,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     const first = await environment({ budgetMs: 5, nowMs: () => counted, onCounted: () => counted++ });
     const short = await kind.start(first);
     const resumed = await kind.resume(short, await environment({ store: first.store }));
-    expect(countRuns(tallyOf(short.record))).toBeLessThan(countRuns(tallyOf(resumed.record)));
+    expect(countRuns(short.record.tally)).toBeLessThan(countRuns(resumed.record.tally));
     expect(outcomeOf(resumed.record)).toEqual(await outcomeOfWhole());
   });
 
@@ -258,7 +258,7 @@ it('a stored hunt that left out a source which is gone can be resumed, but a new
   const without = ['kill', 'faults-in-states'];
   environment.store
     .open(folder, HUNT_KIND)
-    .write('campaign.json', JSON.stringify({ ...record, search: { ...record.search, without } }));
+    .write('campaign.json', JSON.stringify({ ...record, format: 1, search: { ...record.search, without } }));
   const earlier = earlierSearch(folder, HUNT_KIND, RAFT, environment);
   const resumed = await hunt({ ...RAFT, without: earlier.search?.without }, { ...environment, earlier });
   expect(resumed.record.search?.without).toEqual(['kill']);

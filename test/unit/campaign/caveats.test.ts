@@ -13,7 +13,7 @@ import { renderVerdict } from '../../../src/results/report/terminal.js';
 import { storedRunsOf } from '../../../src/results/store/campaign-record.js';
 import { resultsToDelete } from '../../../src/results/store/clean-results.js';
 import { readCampaign } from '../../../src/results/store/open-campaign.js';
-import { caveatsOf, countMarked } from '../../../src/results/verdict/caveats.js';
+import { countMarked } from '../../../src/results/verdict/caveats.js';
 import { caveatRows, describeMarked } from '../../../src/results/words/describe-caveats.js';
 import { withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { huntChecks, linesOf, withChecks } from '../../support/hunt-checks.js';
@@ -26,7 +26,7 @@ function excusing(...messages: string[]): CheckResult {
   return { ...QUIET, marked: messages.map((message) => ({ ...panic, message, title: `db-a said ${message}` })) };
 }
 
-const markedIn = ({ record }: StoredCampaign) => caveatRows(caveatsOf(record)).marked;
+const markedIn = ({ record }: StoredCampaign) => caveatRows(record.caveats).marked;
 const countsOf = (campaign: StoredCampaign) =>
   markedIn(campaign).map(({ message, times, runs }) => [message, times, runs]);
 const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
@@ -168,7 +168,7 @@ it('a certificate has what all runs excused, and `verify` notices a change to th
   const { intact, proved, certificate } = await verify();
   expect(intact).toBe('valid');
   expect(proved).toContain('campaign.json, campaign.html, junit.xml and summary.md are unchanged.');
-  const { digest: _, excused: __, ...content } = certificate;
+  const { digest: _, excused: __, ...content } = { ...certificate, format: 1 as const };
   const example = `${certificate.examples?.[0]?.id}/run.json`;
   appendFileSync(join(environment.store.path, example), ' ');
   writeFileSync(file, certificateText(seal(content)));

@@ -2,11 +2,12 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { StoredCampaign } from '../../../src/campaign/runs/environment.js';
 import { CampaignSummary } from '../../../src/cli/output/campaign-summary.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import { withTotals } from '../results/report/sample-campaign.js';
 
 function campaignWith(verdict: CampaignRecord['verdict']): StoredCampaign {
   const times = { startedAt: '', wallMs: 0, finished: false };
   const names = { id: '', system: 'raft', backends: [], profile: 'hunt', seed: 1, command: '' };
-  return { folder: '', record: { format: 1, ...names, ...times, verdict, runs: [], leftOut: [] } };
+  return { folder: '', record: withTotals({ format: 2, ...names, ...times, verdict, runs: [], leftOut: [] }) };
 }
 
 function followed() {

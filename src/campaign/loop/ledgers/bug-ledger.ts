@@ -1,5 +1,5 @@
 import { AssayError } from '../../../core/kernel/errors.js';
-import { propertyCountsOf, sumOfProperties } from '../../../results/properties/count.js';
+import { sumOfProperties } from '../../../results/properties/count.js';
 import { runOfBug } from '../../../results/store/bug-folder.js';
 import {
   BUG_REPLAY_PROFILE,
@@ -229,7 +229,7 @@ export class BugFolderLedger implements RunLedger {
         if (outcome === 'failed' && run.isKnown) replay.result.knownAs = entries.find((entry) => !entry.bug)?.reason;
         // An attempt confirms no property, but what it breaks or leaves undecided must not get a tick.
         const refuted = run.properties?.filter(({ runs }) => runs.broken ?? runs.undecided) ?? [];
-        record.properties = sumOfProperties([propertyCountsOf(record), refuted]);
+        record.properties = sumOfProperties([record.properties ?? [], refuted]);
         // Attempts are no evidence for a hunt or a certificate. But these judge each that may show another bug, and a
         // certificate must name each run with a violation.
         const isCounted =

@@ -87,7 +87,7 @@ export class SearchLedger implements RunLedger {
   }
 
   made(): number {
-    return countRuns(this.record.tally ?? []);
+    return countRuns(this.record.tally);
   }
 
   async settle(): Promise<void> {
@@ -96,7 +96,7 @@ export class SearchLedger implements RunLedger {
 
   private addToTally(run: RunSummary, isReplaced = false): void {
     const { record, folder } = this;
-    const { tally = [], search } = record;
+    const { tally, search } = record;
     const { doubt, options, counts } = run;
     const traits = traitsOf(run.backend, this.environment.catalogue);
     // An undecided run that cannot be replayed may show a bug, so its folder is kept for the user to inspect.

@@ -85,9 +85,9 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
   if (plan === undefined) throw cannotResume(record, 'certify');
   return folder.whileInUse(async () => {
     const all = await catalogueFor(folder.id, record.usersPlugins, given.catalogue);
-    // Fall back to defaults, because the records of older versions lack these two options.
-    const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
-    const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all);
+    // Plugins that the user has added since must not join the plan.
+    const { plugins = usersPluginsIn(plan, all) } = plan.options;
+    const planned = await planCampaign({ ...plan.options, plugins }, all);
     const parts = await buildOfCampaign(planned.options, planned.catalogue);
     const build = await resumedBuild(record, parts, dirname(folder.path), planned.catalogue);
     const now = planOf(planned);

@@ -3,7 +3,6 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignRun } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { unknownReasonOfListed } from '../../../results/verdict/tally.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
@@ -42,7 +41,7 @@ export function mostRepetitionsOf(run: CampaignRun): number {
 }
 
 function hasThinEvidence(run: CampaignRun): boolean {
-  return unknownReasonOfListed(run)?.reason === 'thin-evidence';
+  return run.doubt?.reason === 'thin-evidence';
 }
 
 /**

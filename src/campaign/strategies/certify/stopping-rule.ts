@@ -1,6 +1,6 @@
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
-import { isUncountedSample, unknownReasonOfListed } from '../../../results/verdict/tally.js';
+import { isUncountedSample } from '../../../results/verdict/tally.js';
 import { mayRepeat } from '../../../results/verdict/unknowns.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { Calibrator, calibrationTitle } from '../../calibration/calibrate.js';
@@ -174,7 +174,7 @@ export class StoppingRule {
     const { runs, replaced = [], calibration, shard, plan } = this.record;
     const { catalogue } = this.planned;
     const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
-    const wasUnlucky = (run: CampaignRun) => mayRepeat(unknownReasonOfListed(run), traitsOf(run.backend, catalogue));
+    const wasUnlucky = (run: CampaignRun) => mayRepeat(run.doubt, traitsOf(run.backend, catalogue));
     const open = runs.filter((run) => run.verdict !== 'valid' && !isUncountedSample(run));
     if (!open.every((run) => wasUnlucky(run) && repetitions(run) < mostRepetitionsOf(run))) return undefined;
     const required = this.own.flatMap((run) => (isVariedRun(run) ? [] : run));

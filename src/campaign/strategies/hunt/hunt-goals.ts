@@ -66,7 +66,7 @@ function inSchedules(amount: number, record: CampaignRecord): Work {
 
 /** The `--runs` with which each standard scenario has its turn. */
 function scenariosRuns(record: CampaignRecord): number {
-  const made = countRuns(record.tally ?? []);
+  const made = countRuns(record.tally);
   const { waiting, played } = countTurns(record);
   return made + (played > 0 ? Math.ceil((waiting * made) / played) : waiting);
 }

@@ -27,7 +27,7 @@ const WITHOUT_PACE = { times: 4, ms: 20_000 } as const;
 /** How a hunt concludes, and how its shards are merged. */
 export const HUNT_RULES: CampaignRules = {
   conclude(record) {
-    const { finished, search, tally = [], hunt: state } = record;
+    const { finished, search, tally, hunt: state } = record;
     const played = search?.laterSchedules
       ? `executed ${count(countRuns(tally) + search.laterSchedules, 'schedule')}, `
       : '';
@@ -96,7 +96,7 @@ export const HUNT_RULES: CampaignRules = {
 };
 
 /** The finished runs, and the schedules of faults that they played. */
-export function playedIn({ search, tally = [] }: CampaignRecord): Record<'finished' | 'played', number> {
+export function playedIn({ search, tally }: CampaignRecord): Record<'finished' | 'played', number> {
   const finished = countRuns(tally, ({ reason }) => reason !== 'cut-off');
   return { finished, played: finished + (search?.laterSchedules ?? 0) };
 }
@@ -155,7 +155,7 @@ function neverInjected({ search }: CampaignRecord): CampaignEvidence | undefined
 }
 
 /** With `--nemesis`, a run may lack the last resort that would complete its evidence. */
-function adviceOnNemeses({ search, tally = [] }: CampaignRecord): string | undefined {
+function adviceOnNemeses({ search, tally }: CampaignRecord): string | undefined {
   const chosen = search?.nemeses;
   if (!chosen?.length || ['partition', 'pause'].some((name) => allowsAnyOptions(name, chosen))) return undefined;
   const thin = countRuns(tally, ({ reason }) => reason === 'thin-evidence');

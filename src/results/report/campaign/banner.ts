@@ -5,10 +5,9 @@ import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { BUG_REPLAY_PROFILE } from '../../store/bugs.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
-import { caveatsOf } from '../../verdict/caveats.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
 import { describeKnownRuns, verdictForCi } from '../../verdict/known.js';
-import { byVerdict, countRuns, describeReasons, describeStop, tallyOf } from '../../verdict/tally.js';
+import { byVerdict, countRuns, describeReasons, describeStop } from '../../verdict/tally.js';
 import { runsOfUnaccepted } from '../../verdict/with-bugs.js';
 import { describeBugChanges } from '../../words/describe-bugs.js';
 import { caveatRows, describeToReview } from '../../words/describe-caveats.js';
@@ -62,7 +61,7 @@ ${foldedCommand(`repeat this ${kindOf(campaign).noun}`, campaign.command)}
 /** Links to what the reader should look at first. */
 function leadingLinks(campaign: CampaignRecord): Markup | undefined {
   const runId = verdictForCi(campaign) === 'invalid' ? firstFailingRunOf(campaign) : undefined;
-  const caveats = caveatsOf(campaign);
+  const { caveats } = campaign;
   const { warnings } = caveatRows(caveats);
   const toReview = [describeToReview(caveats), warnings.length > 0 && count(warnings.length, 'warning')].filter(
     Boolean,
@@ -84,7 +83,7 @@ type Figure = [label: string, value: string];
 
 function figuresOf(campaign: CampaignRecord): Figure[] {
   const { search, words = LEADER_WORDS } = campaign;
-  const tally = tallyOf(campaign);
+  const { tally } = campaign;
   const ofRuns = Object.entries({ runs: countRuns(tally), ...byVerdict(tally) }).map(
     ([label, runs]): Figure => [label, grouped(runs)],
   );
@@ -109,7 +108,7 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
 /** The campaign's verdict in a few short paragraphs, which name the first run that decided it. */
 function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const { runs, verdict, finished, evidence, failures = [] } = campaign;
-  const tally = tallyOf(campaign);
+  const { tally } = campaign;
   const all = count(countRuns(tally), 'run');
   const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);

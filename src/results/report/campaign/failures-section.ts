@@ -6,7 +6,6 @@ import { byCause, type CountedFailure } from '../../verdict/occurrences.js';
 import { describeAlsoFound, describeSymptom, describeVariants } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
-import { withoutNpxDownload } from '../../words/stored-command.js';
 import { violationAnchorOf } from '../anchors.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedSection, plainSection, type Section } from '../page/section.js';
@@ -42,7 +41,7 @@ ${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure
 }
 
 function replayPart(command: string): Markup {
-  const isShort = withoutNpxDownload(command).startsWith('npx --no assay replay ');
+  const isShort = command.startsWith('npx --no assay replay ');
   return (isShort ? labelledCommand : foldedCommand)('repeat this run', command);
 }
 

@@ -2,7 +2,6 @@ import { propertiesOfCampaign } from '../../properties/table.js';
 import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
-import { caveatsOf } from '../../verdict/caveats.js';
 import { describeNeverTaken } from '../../verdict/never-taken.js';
 import { describeReadings } from '../../verdict/read-messages.js';
 import { describeCampaignCaveats } from '../../words/describe-caveats.js';
@@ -18,7 +17,7 @@ export function limitsSection(campaign: CampaignRecord): Section | undefined {
   const { verdict, evidence, proof, exploration, calibration, usersPlugins } = campaign;
   const sentences = [
     verdict === 'valid' && !proof && !exploration && evidence?.summary,
-    ...describeCampaignCaveats(caveatsOf(campaign), propertiesOfCampaign(campaign)),
+    ...describeCampaignCaveats(campaign.caveats, propertiesOfCampaign(campaign)),
     ...describeBackends(campaign),
     ...describeHuntCoverage(campaign),
     describeReadings(campaign),

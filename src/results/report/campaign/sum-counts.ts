@@ -1,6 +1,6 @@
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
-import { countRuns, tallyOf } from '../../verdict/tally.js';
+import { countRuns } from '../../verdict/tally.js';
 
 /** The runs on which the verdict of a certification or a proof rests. */
 export function judgedRuns({
@@ -60,7 +60,7 @@ export function leaderChangesOf(campaign: CampaignRecord): number {
 export function testedTotalsOf(campaign: CampaignRecord): Record<'runs' | 'operations' | 'episodes', number> {
   const { search, runs } = campaign;
   return {
-    runs: countRuns(tallyOf(campaign)),
+    runs: countRuns(campaign.tally),
     operations: (search ?? sumCounts(judgedRuns(campaign))).operations,
     episodes: search?.episodes ?? runs.reduce((sum, { episodes = 0 }) => sum + episodes, 0),
   };

@@ -2,7 +2,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord, TallyRow } from '../../store/campaign-record.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
-import { byVerdict, countRuns, describeTally, tallyOf } from '../../verdict/tally.js';
+import { byVerdict, countRuns, describeTally } from '../../verdict/tally.js';
 import { describeAvoided, describeGivenUp } from '../../words/describe-also-found.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedSection, type Section } from '../page/section.js';
@@ -16,7 +16,7 @@ const MAX_LINKS = 10;
 
 /** Every run that was made, and the unknown ones by reason. */
 export function tallySection(campaign: CampaignRecord): Section {
-  const tally = tallyOf(campaign);
+  const { tally } = campaign;
   const rows = unknownRows(tally).map(rowOf);
   const judged = judgedRuns(campaign).length;
   const isPartial = judged > 0 && judged < countRuns(tally);

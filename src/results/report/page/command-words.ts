@@ -1,9 +1,8 @@
-import { withoutNpxDownload } from '../../words/stored-command.js';
 import { type Fragment, html } from './markup.js';
 
 /** Renders a command so that lines break between its words, not after the dashes of an option. */
 export function commandWords(command: string): Fragment {
-  return withoutNpxDownload(command)
+  return command
     .split(/(--[\w-]+)/)
     .map((part, index) => (index % 2 === 1 ? html`<span class="nowrap">${part}</span>` : part));
 }

@@ -5,7 +5,6 @@ import { openingSentencesOf } from '../../words/describe-reproduced.js';
 import { describeScenario } from '../../words/describe-run.js';
 import { optionsInTitle } from '../../words/describe-system.js';
 import { splitHeadline } from '../../words/headline.js';
-import { withoutNpxDownload } from '../../words/stored-command.js';
 import { headlineStatistics } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
 import { campaignLink } from './campaign-link.js';
@@ -48,7 +47,7 @@ export function systemLabel(name: string, record: Parameters<typeof optionsInTit
 
 /** The command that repeats a run, with a button that copies it if the page has a script. */
 export function replayCommand(command: string, { hasScript = true } = {}): Markup {
-  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code>${hasScript ? html`<button type="button" data-copy="${withoutNpxDownload(command)}" aria-live="polite">Copy</button>` : undefined}</div>`;
+  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code>${hasScript ? html`<button type="button" data-copy="${command}" aria-live="polite">Copy</button>` : undefined}</div>`;
 }
 
 /** "2026-11-23 14:05 UTC" */

@@ -1,12 +1,16 @@
 import { z } from 'zod';
 import { FORMATS } from '../formats.js';
-import { type RunRecord, runRecordSchema, storedOptionsSchema } from '../run-record.js';
+import { type RunRecord, runRecordSchema } from '../run-record.js';
 import { withCaveat, withLacks } from './checks.js';
+import { format1 } from './values.js';
 
-const format1Schema = runRecordSchema.extend({ format: z.literal(1), options: storedOptionsSchema });
+const format1Schema = runRecordSchema.extend({ format: z.literal(1) });
 
 /** Reads `run.json` of any format. */
-export const storedRunSchema = z.discriminatedUnion('format', [runRecordSchema, format1Schema.transform(fromFormat1)]);
+export const storedRunSchema = z.discriminatedUnion('format', [
+  runRecordSchema,
+  format1(format1Schema).transform(fromFormat1),
+]);
 
 function fromFormat1(run: z.infer<typeof format1Schema>): RunRecord {
   return {

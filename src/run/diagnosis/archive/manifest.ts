@@ -3,9 +3,8 @@ import { z } from 'zod';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { tarEntries } from '../../../core/reading/tar-entries.js';
 import { ARCHIVE_PARTS } from '../../../guests/archive/host.js';
+import { anyFormatSchema, refuseNewerFormat } from '../../../results/store/formats.js';
 import { bytesOfArchive } from './archive-bytes.js';
-
-export const FORMAT_VERSION = 1;
 
 /** No archive unpacks to more. */
 export const ARCHIVE_LIMITS = { bytes: 2 ** 32, entries: 500_000, bytesOfManifest: 2 ** 26 } as const;
@@ -24,7 +23,7 @@ const leftOutSchema = z.object({
 export type LeftOut = z.infer<typeof leftOutSchema>;
 
 const manifestSchema = z.object({
-  format: z.literal(FORMAT_VERSION),
+  format: anyFormatSchema('archive'),
   /** The version that packed it. */
   assay: z.string(),
   system: z.string(),
@@ -51,13 +50,7 @@ export async function readManifest(file: string): Promise<Manifest> {
   const fields = await manifestJson(file).catch((error) => {
     throw error?.code === 'bad-argument' ? error : damagedArchiveError(file, error);
   });
-  const { format } = Object(fields);
-  if (format > FORMAT_VERSION)
-    throw new AssayError(
-      'bad-file',
-      `${file} has the format ${format}, which this version of Assay cannot read`,
-      'Upgrade Assay.',
-    );
+  refuseNewerFormat(file, fields, 'archive');
   const { data, error } = manifestSchema.safeParse(fields);
   if (!data)
     throw damagedArchiveError(

@@ -5,6 +5,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { COMPRESSED_SUFFIX, HISTORY_FILE, RUN_RECORD_FILE } from '../../../core/reading/recorded-file.js';
 import { ARCHIVE_PARTS, hostAccess } from '../../../guests/archive/host.js';
 import { projectFolder } from '../../../guests/linux/project.js';
+import { FORMATS } from '../../../results/store/formats.js';
 import { LIVENESS_FILE } from '../../../results/store/liveness-file.js';
 import { ResultsStore } from '../../../results/store/results.js';
 import { SCHEDULE_FILE } from '../../../results/store/schedule-file.js';
@@ -15,7 +16,6 @@ import { assayBuild } from '../../record/assay-build.js';
 import { FileTree } from './file-tree.js';
 import { watchReads } from './harness-reads.js';
 import { leaveOut } from './left-out.js';
-import { FORMAT_VERSION } from './manifest.js';
 import type { PackingReply, PackingRequest, PackResult } from './pack.js';
 import { UsedFiles } from './used-files.js';
 import { writeArchive } from './write-archive.js';
@@ -51,7 +51,7 @@ async function playAndPack(request: PackingRequest): Promise<PackResult> {
   ])
     run.add(`/${name}`, 'read');
   const files = await writeArchive(draft, new Map([[ARCHIVE_PARTS.run, run], ...trees]), {
-    format: FORMAT_VERSION,
+    format: FORMATS.archive,
     assay,
     system: options.system,
     architecture: record.facts.processor && process.arch,

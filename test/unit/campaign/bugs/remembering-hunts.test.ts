@@ -322,7 +322,7 @@ describe('nights of a reference', () => {
     ['cut off', (text: string) => text.slice(0, 200), /memory\.json is not JSON/],
     ['empty', () => '', /memory\.json is not JSON/],
     ['in a merge conflict', (text: string) => `<<<<<<< HEAD\n${text}=======\n${text}>>>>>>> main\n`, /conflict/],
-    ['of a newer version', (text: string) => text.replace('"format": 1', '"format": 2'), /newer version/],
+    ['of a newer version', (text: string) => text.replace('"format": 2', '"format": 3'), /newer version/],
     ['missing', () => undefined, /memory\.json is missing/],
   ])('warn of a memory that is %s, and make the runs of a first night', async (_, change, cause) => {
     const project = await Project.of(RAFT);

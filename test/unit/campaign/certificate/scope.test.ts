@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { briefScopeLines, certifiedScopeOf } from '../../../../src/campaign/certificate/describe-options.js';
 import { VerificationFindings } from '../../../../src/campaign/certificate/findings.js';
-import { checkOneBuild, describeMixedBuilds } from '../../../../src/campaign/certificate/older-builds.js';
+import { checkOneBuild, describeMixedBuilds } from '../../../../src/campaign/certificate/format-1/builds.js';
 import type { Certificate } from '../../../../src/campaign/certificate/schema.js';
 import { mergeTestedOptions, testedOptionsOf } from '../../../../src/campaign/certificate/tested-options.js';
 import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';

@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SCHEMA_FILE, schemaText } from '../../../../.tooling/certificate-schema.js';
+import type { StoredCertificate } from '../../../../src/campaign/certificate/format-1/schema.js';
 import {
   fingerprint,
   formatPublicKey,
   readPrivateKey,
   readPublicKey,
 } from '../../../../src/campaign/certificate/keys.js';
-import type { CertificateContent } from '../../../../src/campaign/certificate/schema.js';
 import { certificateText, openSeal, seal } from '../../../../src/campaign/certificate/seal.js';
 
 const HASH = 'ab'.repeat(32);
-const CONTENT: CertificateContent = {
+const CONTENT: Omit<StoredCertificate & { format: 1 }, 'digest' | 'signature'> = {
   format: 1,
   system: 'raft',
   verdict: 'valid',

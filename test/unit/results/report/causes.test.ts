@@ -6,7 +6,7 @@ import { renderCampaignHtml } from '../../../../src/results/report/campaign-html
 import type { CampaignRun } from '../../../../src/results/store/campaign-record.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import { causesOf, changesSince, describeChanges } from '../../../../src/results/verdict/causes.js';
-import { sampleCampaign } from './sample-campaign.js';
+import { readAsFormat1, sampleCampaign } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
 let folder: string;
@@ -47,7 +47,7 @@ describe('the causes of a campaign', () => {
   });
 
   it('are named by the checker in records that older versions wrote', () => {
-    expect(causesOf(campaignOf(undefined).runs).map(({ name }) => name)).toEqual(['linearizability']);
+    expect(causesOf(readAsFormat1(campaignOf(undefined)).runs).map(({ name }) => name)).toEqual(['linearizability']);
   });
 
   it('are compared with those of the campaign before', () => {

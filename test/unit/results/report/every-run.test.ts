@@ -113,7 +113,7 @@ describe('repeated, varied and excused runs', () => {
     expect(await changes()).toEqual([]);
     const { digest: _, tally: __, ...content } = certificate;
     const totals = { ...content.totals, runs: 8, unknown: 0 };
-    folder.write('certificate.json', certificateText(seal({ ...content, totals })));
+    folder.write('certificate.json', certificateText(seal({ ...content, format: 1 as const, totals })));
     expect(await changes()).toEqual([expect.stringMatching(/^totals: /), expect.stringMatching(/^tally: /)]);
   });
 });

@@ -86,9 +86,7 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(record)[2]).toMatch(/^Tested: 300 operations/);
     expect(screenOf(record).slice(3, 5)).toEqual(shares.map((text) => `  ${text}`));
     expect(summarySentenceOf(record)).toBe(`No violation in 4 runs of raft: ${shares.join('; ')}.`);
-    expect([certificateFactsOf(record).totals.operations, certificateFactsOf(record, false).totals.operations]).toEqual(
-      [300, 100],
-    );
+    expect(certificateFactsOf(record).totals.operations).toBe(300);
   });
 
   it('counts the steps that the specification judged, and not what another check consumed', () => {

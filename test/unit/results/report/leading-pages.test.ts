@@ -55,7 +55,7 @@ it.each([
 });
 
 describe('a certificate', () => {
-  const gapsOf = (fields: Partial<Certificate>) =>
+  const gapsOf = (fields: object) =>
     /^Not tested: (.*?)\./m.exec(renderCertificateText({ ...certificate, notTested: [], ...fields }))?.[1];
   const on = (...names: string[]) => ({
     backends: names.map((backend) => ({ backend, runs: 1, unknown: 0, operations: 1, faults: 1 })),
@@ -104,13 +104,13 @@ describe('a certificate', () => {
   });
 
   it('does not verify with another profile, or with a failure that is told differently', async () => {
-    const changesOf = async (fields: Partial<Certificate>) => {
+    const changesOf = async (fields: object) => {
       const remarks = new VerificationFindings();
       await checkFiles({ ...certificate, ...fields }, folder.path, remarks);
       return remarks.changes.map((text) => text.split(':')[0]);
     };
     expect(await changesOf({})).toEqual([]);
-    expect(await changesOf({ profile: undefined, failures: undefined })).toEqual([]);
+    expect(await changesOf({ format: 1, profile: undefined, failures: undefined })).toEqual([]);
     expect(await changesOf({ profile: 'thorough' })).toEqual(['profile']);
     for (const lie of [{ headline: 'Harmless.' }, { isKnown: true }, { runId: 'valid' }])
       expect(await changesOf({ failures: certificate.failures?.map((each) => ({ ...each, ...lie })) })).toEqual([

@@ -40,7 +40,7 @@ const campaign: ListEntry = {
   id: 'campaign',
   kind: 'campaign',
   campaign: { ...sampleCampaign([passed, failed]), verdict: 'invalid' },
-  hasCertificate: false,
+  files: ['campaign.json', 'campaign.html', 'junit.xml'],
 };
 
 const BUG = { name: 'stale-read-bb6e', state: 'new', runId: 'failed', schedules: [] };

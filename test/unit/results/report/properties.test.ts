@@ -11,6 +11,7 @@ import { renderSummary } from '../../../../src/results/report/summary-markdown.j
 import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';
 import { huntChecks, linesOf } from '../../../support/hunt-checks.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
+import { readAsFormat1 } from './sample-campaign.js';
 
 const ORDER = { name: 'Ordered reads', statement: 'A <read> never goes | back.', link: 'https://example.org/order' };
 
@@ -91,14 +92,14 @@ describe("a user's property in a campaign", () => {
 describe('a campaign of an older version', () => {
   it('claims nothing if it is valid', async () => {
     const { record, folder } = await huntChecks([[mine(5)]]);
-    const older = { ...record, properties: undefined };
+    const older = readAsFormat1({ ...record, properties: undefined });
     expect([renderSummary(older), ...linesOf({ record: older, folder })].join()).not.toContain('✓');
   });
 
   it('shows what its failures broke', async () => {
     const stale = { ...broken(), checker: 'raft-safety', anomalies: [{ ...WENT_BACK, kind: 'LogMatching' }] };
     const { record } = await huntChecks([[stale]]);
-    const rows = propertiesOfCampaign({ ...record, properties: undefined });
+    const rows = propertiesOfCampaign(readAsFormat1({ ...record, properties: undefined }));
     expect(rows.map(({ name, status }) => [name, status])).toEqual([['Log Matching', 'broken']]);
   });
 });

@@ -1,11 +1,16 @@
 import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
+import { storedCampaignSchema } from '../../../../src/results/store/upgrade/campaign.js';
+import { caveatsOfRun, sumOfCaveats } from '../../../../src/results/verdict/caveats.js';
+import { causeNameOf } from '../../../../src/results/verdict/findings.js';
+import { tallyOfLists } from '../../../../src/results/verdict/tally.js';
+import { unknownReasonOf } from '../../../../src/results/verdict/unknown-reason.js';
 
 /** A campaign over these runs, as `assay certify` writes it. */
 export function sampleCampaign(runs: readonly RunRecord[], overrides: Partial<CampaignRecord> = {}): CampaignRecord {
   const verdicts = runs.map(({ verdict }) => verdict);
-  return {
-    format: 1,
+  return withTotals({
+    format: 2,
     id: '20261123T140000-certify-raft-quick-7',
     system: 'raft',
     backends: ['sim'],
@@ -24,6 +29,8 @@ export function sampleCampaign(runs: readonly RunRecord[], overrides: Partial<Ca
       seed: run.options.seed,
       verdict: run.verdict,
       headline: run.checks[0]?.summary ?? '',
+      cause: causeNameOf(run),
+      doubt: unknownReasonOf(run),
       checks: run.checks.map(({ checker, verdict, summary }) => ({ checker, verdict, summary })),
       reproduced: run.reproduced,
       replay: run.replay,
@@ -34,7 +41,20 @@ export function sampleCampaign(runs: readonly RunRecord[], overrides: Partial<Ca
     leftOut: [],
     command: 'npx --no assay certify raft --profile quick --seed 7',
     ...overrides,
-  };
+  });
+}
+
+/** Adds the tally and the caveats of the listed runs, unless the record has its own. */
+export function withTotals(
+  record: Omit<CampaignRecord, 'tally' | 'caveats'> & Partial<CampaignRecord>,
+): CampaignRecord {
+  const caveats = record.runs.map(({ checks, title, replay, runId }) => caveatsOfRun(checks, { title, replay, runId }));
+  return { tally: tallyOfLists(record), caveats: sumOfCaveats(caveats), ...record };
+}
+
+/** What is read from a `campaign.json` of format 1 with these fields. */
+export function readAsFormat1(record: object): CampaignRecord {
+  return storedCampaignSchema.parse(JSON.parse(JSON.stringify({ ...record, format: 1 })));
 }
 
 /** A hunt whose one failure is that of this run. Its runs with folders are `smallest`, `story` and `inconclusive`. */

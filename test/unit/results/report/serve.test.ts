@@ -9,6 +9,7 @@ import { renderCampaignHtml } from '../../../../src/results/report/campaign-html
 import { type ResultsServer, serveResults } from '../../../../src/results/report/serve.js';
 import { compress } from '../../../../src/results/store/compress.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { sampleCampaign } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
@@ -237,9 +238,14 @@ describe.each(['hunt.json', 'exploration.json'])('a search with its %s', (file) 
   function writeHunt(finished: boolean): void {
     mkdirSync(join(store.path, id));
     onTestFinished(() => rmSync(join(store.path, id), { recursive: true, force: true }));
-    const failures = [{ rule: 'VoteOnce', smallest: { runId: 'smallest' } }];
+    const [options, story] = [runOptions({ system: 'raft', seed: 1 }), { runId: 'smallest', replay: '', events: [] }];
+    const found = { rule: 'VoteOnce', checker: 'raft-safety', headline: '', runs: 1, firstRun: 1, afterMs: 1 };
+    const failures = [{ ...found, smallest: { options, runId: 'smallest', replay: '' }, story }];
+    const position = { systematic: { faults: 1, tried: 0, path: [] }, turns: 0, runsOfTurn: 0 };
+    const state = { systemOptions: {}, operations: 1, faults: 1, reached: [], leads: [], position };
+    const runs = { valid: 0, invalid: 1, unknown: 0 };
     const hunt = { format: 1, id, system: 'raft', seed: 1, startedAt: '2026-11-23', finished, wallMs: 1, failures };
-    writeFileSync(join(store.path, id, file), JSON.stringify({ ...hunt, verdict: 'invalid' }));
+    writeFileSync(join(store.path, id, file), JSON.stringify({ ...hunt, ...state, runs, verdict: 'invalid' }));
   }
 
   const remove = (headers: Record<string, string>, name = id) =>

@@ -171,7 +171,7 @@ it('a valid hunt that left standard scenarios out says that little was tested, a
     changedAt: new Date(0),
     kind: 'campaign',
     campaign: record,
-    hasCertificate: false,
+    files: ['campaign.json', 'campaign.html', 'junit.xml'],
   } as const;
   expect(renderListPage(folder, [entry], '')).toMatch(/class="badge warning".*?but little was tested/);
 });

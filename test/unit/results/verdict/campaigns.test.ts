@@ -9,7 +9,7 @@ import type {
 } from '../../../../src/results/store/campaign-record.js';
 import type { FailureOccurrence } from '../../../../src/results/store/occurrences.js';
 import { causeOf, causesOf, changesSince, describeChanges } from '../../../../src/results/verdict/causes.js';
-import { caveatsOf, caveatsOfRun, lacksExample, sumOfCaveats } from '../../../../src/results/verdict/caveats.js';
+import { caveatsOfRun, lacksExample, sumOfCaveats } from '../../../../src/results/verdict/caveats.js';
 import {
   addPlaces,
   describeKnown,
@@ -32,6 +32,7 @@ import {
 import { countTriggers, triggerOf, usuallyCameWith } from '../../../../src/results/verdict/triggers.js';
 import { runsOfUnaccepted, withBugs } from '../../../../src/results/verdict/with-bugs.js';
 import { bug, CRASH, LOST, schedule, stateWith } from '../../campaign/bugs/sample-bugs.js';
+import { readAsFormat1 } from '../report/sample-campaign.js';
 import { anomaly, COUNTS, campaignWith, check, listed } from './sample-runs.js';
 
 const rows = (valid: number, invalid: number): TallyRow[] =>
@@ -317,9 +318,12 @@ describe('with a folder of bugs', () => {
 it('caveats add up, also from older records, and want one stored run unless nothing was judged', () => {
   const [warned, idle] = [check('a', { caveat: 'warning' }), check('b', { caveat: 'not-judged' })];
   const warnings = [{ checker: 'a', runs: 2, title: '', summary: '', replay: '' }];
-  const sum = caveatsOf(
-    campaignWith({ runs: [listed([warned, idle])], search: { systemOptions: {}, operations: 0, faults: 0, warnings } }),
-  );
+  const search = { systemOptions: {}, operations: 0, faults: 0, warnings };
+  const sum = readAsFormat1({
+    ...campaignWith({ runs: [listed([warned, idle])] }),
+    search,
+    caveats: undefined,
+  }).caveats;
   expect(sum).toMatchObject({
     checked: { a: 3, b: 1 },
     counts: [

@@ -6,13 +6,14 @@ import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/ma
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { caveatsSection } from '../../../../src/results/report/campaign/caveats-section.js';
-import { caveatsOf, countMarked } from '../../../../src/results/verdict/caveats.js';
+import { countMarked } from '../../../../src/results/verdict/caveats.js';
 import { expectedEffectOf } from '../../../../src/results/verdict/expected-effects.js';
 import { EXCUSE_RULES } from '../../../../src/results/verdict/reasons.js';
 import { describeMarked } from '../../../../src/results/words/describe-caveats.js';
 import { describeSetAside } from '../../../../src/results/words/describe-result.js';
 import { huntChecks } from '../../../support/hunt-checks.js';
 import { fault, judged, status } from '../../checkers/nodes/status/reports.js';
+import { readAsFormat1 } from '../report/sample-campaign.js';
 
 it.each<[string, MarkReason, string, string | undefined]>([
   ['crashes', 'bad-disk', 'cannot write "wal": input/output error', 'disk-exit'],
@@ -148,13 +149,15 @@ describe('two exits that name a disk error, and one that does not', () => {
       excused: 6,
       summary: expect.stringContaining('; 2 findings to review; 4 expected effects'),
     });
-    const page = caveatsSection(caveatsOf(record), [])?.text;
+    const page = caveatsSection(record.caveats, [])?.text;
     expect(page).toMatch(/id="findings".*report\.html.*n2 is lost.*id="expected".*n1 is full/s);
   });
 
   it('are counted apart in a campaign of an older version, which stored them all as findings', async () => {
     const { record } = await huntChecks([[check], [check]]);
-    const older = JSON.parse(JSON.stringify(record, (name, value) => (name === 'expected' ? undefined : value)));
+    const older = readAsFormat1(
+      JSON.parse(JSON.stringify(record, (name, value) => (name === 'expected' ? undefined : value))),
+    );
     expect(describeSetAside(older)).toBe('2 findings to review. 4 exits after disk faults, as expected.');
     expect(propertiesOfCampaign(older)).toEqual(propertiesOfCampaign(record));
   });

@@ -7,18 +7,13 @@ import type { CampaignRun, TallyRow } from '../../../../src/results/store/campai
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { decidingRun, overallVerdict } from '../../../../src/results/verdict/judge.js';
 import { worstFirst } from '../../../../src/results/verdict/run-verdict.js';
-import {
-  describeStop,
-  describeTally,
-  describeUnknown,
-  tallyOf,
-  unknownReasonOfListed,
-} from '../../../../src/results/verdict/tally.js';
+import { describeStop, describeTally, describeUnknown } from '../../../../src/results/verdict/tally.js';
 import { unknownReasonOf } from '../../../../src/results/verdict/unknown-reason.js';
 import { mayRepeat } from '../../../../src/results/verdict/unknowns.js';
 import { imaginaryPool } from '../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
 import { RUN } from '../../campaign/bugs/sample-bugs.js';
+import { readAsFormat1 } from '../report/sample-campaign.js';
 import { anomaly, COUNTS, campaignWith, check, listed, runWith } from './sample-runs.js';
 
 const VALID: TallyRow = { verdict: 'valid', role: 'drawn', runs: 1 };
@@ -134,7 +129,7 @@ it('a sample needs a run, its end, its evidence and its share of valid runs', ()
 });
 
 describe('the tally of a campaign that lists its runs', () => {
-  const roleOf = (run: CampaignRun, profile = 'quick') => tallyOf(campaignWith({ profile, runs: [run] }))[0]?.role;
+  const roleOf = (run: CampaignRun, profile = 'quick') => campaignWith({ profile, runs: [run] }).tally[0]?.role;
 
   it('lets other episodes replace a run only if that cannot have had a bug', () => {
     const roles = [THIN, GAVE_UP, NOT_BACK, check('a')].map((each) => roleOf(listed([each], { episodes: 1 })));
@@ -149,7 +144,7 @@ describe('the tally of a campaign that lists its runs', () => {
 
   it('infers the reasons that older versions did not store', () => {
     const old = (checks: CheckResult[], more = {}) =>
-      unknownReasonOfListed(listed(checks, { doubt: undefined, ...more }));
+      readAsFormat1(campaignWith({ runs: [listed(checks, { doubt: undefined, ...more })] })).runs[0]?.doubt;
     expect([
       old([THIN]),
       old([THIN], { probeFailed: true }),
@@ -173,7 +168,7 @@ describe('the tally of a campaign that lists its runs', () => {
       options: RUN,
       doubt: checker ? { checker, summary: '', replay: '' } : undefined,
     }));
-    expect(tallyOf(campaignWith({ varied })).map(({ reason }) => reason)).toEqual([
+    expect(readAsFormat1({ ...campaignWith({}), varied, tally: undefined }).tally.map(({ reason }) => reason)).toEqual([
       'thin-evidence',
       'node-not-back',
       'undecided',
@@ -182,7 +177,7 @@ describe('the tally of a campaign that lists its runs', () => {
 
   it('joins equal endings, and is told with the most frequent reason first', () => {
     const replaced = ['a', 'b'].map((runId) => listed([THIN], { runId }));
-    const tally = tallyOf(campaignWith({ runs: [listed([check('a')]), listed([NOT_BACK])], replaced }));
+    const tally = campaignWith({ runs: [listed([check('a')]), listed([NOT_BACK])], replaced }).tally;
     expect(tally[2]).toEqual({
       ...{ verdict: 'unknown', role: 'replaced', runs: 2, reason: 'thin-evidence', checker: 'evidence' },
       ...{ runIds: ['a', 'b'], first: { title: 'title', summary: 'Of evidence.', replay: 'replay' } },
@@ -197,7 +192,7 @@ describe('the tally of a campaign that lists its runs', () => {
       '1 run was made: 1 valid, 0 invalid, 0 unknown.',
       undefined,
     ]);
-    const one = tallyOf(campaignWith({ replaced: replaced.slice(1) }));
+    const one = campaignWith({ replaced: replaced.slice(1) }).tally;
     expect(describeUnknown(one)).toBe(
       '1 of them was unknown (1 with too little evidence). 1 of the unknown runs was repeated.',
     );

@@ -4,7 +4,6 @@ import { linearizability } from '../../../../src/checkers/history/linearizabilit
 import { crashChecker } from '../../../../src/checkers/nodes/crashes/crashes.js';
 import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
-import { caveatsOf } from '../../../../src/results/verdict/caveats.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
 import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
 import { EXCUSE_RULES } from '../../../../src/results/verdict/reasons.js';
@@ -39,7 +38,7 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     );
     expect(lines.join(' ')).toMatch(/\d+ findings? to review|to review: |, as expected/);
     const said = verboseLines.filter((line) => /^to review:|, as expected$/.test(line)).join();
-    const isExpected = caveatRows(caveatsOf(record)).expected.some((row) => row.reason === reason);
+    const isExpected = caveatRows(record.caveats).expected.some((row) => row.reason === reason);
     expect(said).toContain(isExpected ? 'as expected' : EXCUSE_RULES[reason].because);
     expect(said).not.toMatch(/“[a-z]+(-[a-z]+)+”/);
   });

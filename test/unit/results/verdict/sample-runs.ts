@@ -4,6 +4,7 @@ import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import { verdictOf } from '../../../../src/results/verdict/run-verdict.js';
 import { RUN } from '../../campaign/bugs/sample-bugs.js';
+import { withTotals } from '../report/sample-campaign.js';
 
 export const COUNTS = {
   ok: 9,
@@ -61,7 +62,7 @@ export function listed(checks: CheckResult[], more: Partial<CampaignRun> = {}): 
 
 export function campaignWith(more: Partial<CampaignRecord>): CampaignRecord {
   const frame = {
-    format: 1,
+    format: 2,
     id: 'campaign',
     system: 'raft',
     profile: 'hunt',
@@ -69,5 +70,14 @@ export function campaignWith(more: Partial<CampaignRecord>): CampaignRecord {
     command: '',
     startedAt: '',
   } as const;
-  return { ...frame, backends: ['sim'], finished: true, wallMs: 1, verdict: 'valid', runs: [], leftOut: [], ...more };
+  return withTotals({
+    ...frame,
+    backends: ['sim'],
+    finished: true,
+    wallMs: 1,
+    verdict: 'valid',
+    runs: [],
+    leftOut: [],
+    ...more,
+  });
 }

@@ -61,6 +61,6 @@ it('a folder of another system or of a newer format is refused', async () => {
   const path = written();
   await expect(openBugFolder(path, { name: 'etcd' })).rejects.toThrow('has the bugs of raft, not of etcd');
   const file = join(path, 'a/bug.json');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('"format": 1', '"format": 2'));
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"format": 2', '"format": 3'));
   await expect(readBugFolder(path)).rejects.toThrow(/bug\.json.*newer version/);
 });

@@ -1,12 +1,12 @@
 // Older versions of Assay did not keep a certification to one build. The facts of its runs may still show two.
 import { basename, join } from 'node:path';
-import { canonicalJson } from '../../core/kernel/canonical-json.js';
-import { getOrAdd } from '../../core/kernel/maps.js';
-import { differsAtAll, shortHash } from '../../core/kernel/program-hash.js';
-import { RunFolder } from '../../results/store/results.js';
-import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import type { VerificationFindings } from './findings.js';
-import type { Certificate } from './schema.js';
+import { canonicalJson } from '../../../core/kernel/canonical-json.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
+import { differsAtAll, shortHash } from '../../../core/kernel/program-hash.js';
+import { RunFolder } from '../../../results/store/results.js';
+import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
+import type { VerificationFindings } from '../findings.js';
+import type { StoredCertificate } from './schema.js';
 
 interface Run {
   readonly facts: RunRecord['facts'];
@@ -48,7 +48,7 @@ export function describeMixedBuilds(runs: readonly Run[]): string | undefined {
 
 /** Says if the certificate of an older version is of several builds. */
 export async function checkOneBuild(
-  { build, versions }: Certificate,
+  { build, versions }: StoredCertificate,
   results: string,
   ids: readonly string[],
   remarks: VerificationFindings,

@@ -1,16 +1,16 @@
 // The earliest certificates have no hashes of their pages, so `assay verify` compares the pages with these words. Do not reword them.
-import { count, grouped } from '../../core/kernel/count.js';
-import { html } from '../../results/report/page/markup.js';
-import { VERDICT_WORDS } from '../../results/report/page/verdict-badge.js';
-import { readableTime } from '../../results/report/page/verdict-banner.js';
-import type { Certificate } from './schema.js';
-import { signerOf } from './seal.js';
+import { count, grouped } from '../../../core/kernel/count.js';
+import { html } from '../../../results/report/page/markup.js';
+import { VERDICT_WORDS } from '../../../results/report/page/verdict-badge.js';
+import { readableTime } from '../../../results/report/page/verdict-banner.js';
+import { signerOf } from '../seal.js';
+import type { StoredCertificate } from './schema.js';
 
 const HOW_TO_VERIFY =
   'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json';
 
 /** `certificate.txt` of a certificate without `pages`. */
-export function unhashedText(certificate: Certificate): string {
+export function unhashedText(certificate: StoredCertificate): string {
   const { verdict, statement, meaning, faults, notTested, runs } = certificate;
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
@@ -38,7 +38,7 @@ export function unhashedText(certificate: Certificate): string {
 }
 
 /** Whether `page` has the words that `certificate.html` of a certificate without `pages` had. */
-export function hasUnhashedWords(certificate: Certificate, page: string): boolean {
+export function hasUnhashedWords(certificate: StoredCertificate, page: string): boolean {
   const { system, verdict, startedAt, statement, meaning, faults, notTested, runs } = certificate;
   const word = VERDICT_WORDS[verdict];
   const expected = html`Certificate: ${system}, ${word.toLowerCase()}
@@ -58,7 +58,7 @@ function wordsOf(page: string): string {
 
 type Row = readonly [name: string, value: string];
 
-function rowsOf(certificate: Certificate): Row[] {
+function rowsOf(certificate: StoredCertificate): Row[] {
   const { totals, coverage, versions } = certificate;
   const never = coverage?.never.length ? `; never: ${coverage.never.join(', ')}` : '';
   const reached = coverage && `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states`;
