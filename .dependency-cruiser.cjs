@@ -282,8 +282,8 @@ module.exports = {
         path: '^(src|workloads|nemeses)/',
         pathNot: '^src/results/report/app/|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
       },
-      // The build puts smol-toml into a chunk.
-      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false, pathNot: '/smol-toml/' },
+      // The build puts these into chunks.
+      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false, pathNot: '/(sax|smol-toml|xmlbuilder)/' },
     },
   ],
   options: {

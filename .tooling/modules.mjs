@@ -45,8 +45,8 @@ const USES = [
   [/^src\/run\/catalogue\/catalogue\.ts$/, PLUGINS],
 ];
 
-/** Dependencies that every run loads, and that have many files. `smol-toml` is small, and so need not be installed. */
-const JOINED = ['commander', 'execa', 'fastest-levenshtein', 'smol-toml', 'word-wrap', 'zod'];
+/** Dependencies that every run loads, and that have many files. `sax`, `smol-toml` and `xmlbuilder` are small, and so need not be installed. */
+const JOINED = ['commander', 'execa', 'fastest-levenshtein', 'sax', 'smol-toml', 'word-wrap', 'xmlbuilder', 'zod'];
 
 /** An import in `src/cli/node/hosted-system.ts` that is only for the bundle of the node process. */
 const ALL_SYSTEMS = '../../systems/*.ts';

@@ -148,8 +148,11 @@ type Told = Omit<Crash, 'cause'>;
 function tell({ end, panic, log, before }: ExitOrPanic): Told {
   const lines = panicExcerpt(log, panic);
   const reason = panic?.reason ?? uncaughtInPython(log);
-  if (end?.kind === 'crashed')
-    return { reason: reason ?? `it ${end.reason}`, log: [...lines, end.reason, ...end.stack] };
+  if (end?.kind === 'crashed') {
+    // A program that aborts says why, and that names the crash in every backend. A stack in its log would rename it.
+    const stack = /^was killed by SIG(ABRT|TRAP)$/.test(end.reason) ? [] : end.stack;
+    return { reason: reason ?? `it ${end.reason}`, log: [...lines, end.reason, ...stack] };
+  }
   const givesUp = end && end.code !== 0 && reason === undefined && !signalOf({ exitCode: end.code, log: [] });
   const exception = givesUp ? loggedException(before.lines) : undefined;
   return {

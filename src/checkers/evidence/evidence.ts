@@ -4,7 +4,6 @@ import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { ENDED_AS_JOB, START_WARNING } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { majority } from '../../core/kernel/ids.js';
-import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
@@ -366,7 +365,7 @@ class EvidenceChecker implements Checker {
         this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more confirmation')} failed)` : '';
       const what = first.phase === 'inject' ? 'took effect' : 'was healed';
       reasons.push(
-        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${rewordForUsers(first.probe.detail)}${others}`,
+        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${first.probe.detail}${others}`,
       );
     }
     if (

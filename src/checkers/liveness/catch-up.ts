@@ -2,7 +2,6 @@ import { type Anomaly, type CheckResult, NOT_TESTED, notJudged } from '../../cor
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type HealthTracker, leavesNodesRemoved } from './health.js';
@@ -293,7 +292,7 @@ function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent):
     title: `${node} did not become a member again and made no progress for ${formatDuration(timeUs - sinceUs)}, although no other fault was active`,
     story: [
       `From ${showTime(sinceUs)} on, the leader was asked again and again to add ${node}, whose commit index stayed the same.`,
-      `${showTime(timeUs)}: the last attempt failed: ${rewordForUsers(probe.detail)}.`,
+      `${showTime(timeUs)}: the last attempt failed: ${probe.detail}.`,
     ],
     operations: [],
     nodes: [node],

@@ -3,7 +3,6 @@ import { beganUsOf, type FaultEvent, type RunEvent } from '../../core/history/ev
 import type { FaultSpan } from '../../core/history/timeline.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
@@ -114,7 +113,7 @@ export class RefusedMemberChanges {
         title: `${leader} refused to change the membership of ${changed[0]} while ${wereDown}, although a quorum would have remained`,
         story: [
           `From ${showTime(fromUs)} on, ${wereDown}, and no other fault was active. ${enumerated(healthy)} were healthy, which is a quorum with or without ${changed[0]}.`,
-          `${leader} refused every request for ${formatDuration(toUs - fromUs)} (${rewordForUsers(detail)}).`,
+          `${leader} refused every request for ${formatDuration(toUs - fromUs)} (${detail}).`,
         ],
         operations: [],
         nodes: [...new Set([leader, ...changed, ...down])],
@@ -148,10 +147,10 @@ export class RefusedMemberChanges {
         title: `${leader} kept refusing to ${refusal.change} ${node}, although all members were healthy`,
         story: [
           `From ${showTime(fromUs)} on, no other fault was active, and ${enumerated(members)} ran, knew their leader and kept up with it.`,
-          `${leader} refused every request for ${formatDuration(toUs - fromUs)} (${rewordForUsers(detail)}).`,
+          `${leader} refused every request for ${formatDuration(toUs - fromUs)} (${detail}).`,
           `${showTime(event.timeUs)}: Assay gave the change up.`,
         ],
-        circumstances: { reports: `The last attempt ended at ${showTime(refusal.toUs)} (${rewordForUsers(detail)}).` },
+        circumstances: { reports: `The last attempt ended at ${showTime(refusal.toUs)} (${detail}).` },
         operations: [],
         nodes: [...new Set([leader, node])],
         fromUs,

@@ -79,7 +79,6 @@ const crash = z.object({
   functions: z.record(z.string(), z.object({ name: z.string(), linesBelow: z.number().int() })).optional(),
   hasSurvived: z.literal(true).optional(),
   refused: z.array(z.string()).readonly().optional(),
-  sampledStack: z.array(z.string()).readonly().optional(),
 });
 
 /** Typed as a `Record`, so that an event kind without a schema does not compile. */

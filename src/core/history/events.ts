@@ -196,8 +196,6 @@ export interface CrashEvent {
   readonly hasSurvived?: true;
   /** What the simulator had refused this process shortly before, and no process of the node had outlived. */
   readonly refused?: readonly string[];
-  /** Only in runs of older versions: the stack at which a busy-looping process was interrupted. */
-  readonly sampledStack?: readonly string[];
 }
 
 /** The phases of a run, in their order: during `load`, faults are injected; `heal` undoes all of them. */
@@ -238,7 +236,7 @@ export interface NoteEvent {
   readonly text: string;
   /** Present if the note tells of an end or a panic that is not a crash. */
   readonly excuse?: Excuse;
-  /** That end or panic; older histories lack it. Without an excuse, it is the crash of a companion. */
+  /** That end or panic. Without an excuse, it is the crash of a companion. */
   readonly crash?: CrashEvent;
   /**
    * The nodes that are traitors from now on, because their first twin or amnesia begins. The fault's own event comes only

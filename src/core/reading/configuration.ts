@@ -1,4 +1,5 @@
 import type * as Jsonc from 'jsonc-parser';
+import sax from 'sax';
 import * as toml from 'smol-toml';
 import type * as Yaml from 'yaml';
 import { tryOrUndefined } from '../kernel/thrown.js';
@@ -61,27 +62,33 @@ function parseLines(text: string): unknown {
     });
 }
 
-const XML_PART = /<!--.*?-->|<!\[CDATA\[(.*?)\]\]>|<(\/?)([\w:.-]+)((?:[^<>"']|"[^"]*"|'[^']*')*)>|<[^<>]*>|([^<]+)/gs;
+type XmlElement = [fields: Record<string, string>, ...children: unknown[]];
+
+/** Deeper elements count as part of the one at this level. */
+const MOST_XML_LEVELS = 100;
 
 /** An element becomes its name with a list: its attributes and text as one mapping, and then its children. */
 function parseXml(text: string): unknown {
-  const top: [Record<string, string>, ...unknown[]] = [{}];
+  const top = { element: [{}] as XmlElement, text: '' };
   const open = [top];
-  for (const [, literal, isEnd, tag, attributes = '', plain] of text.matchAll(XML_PART)) {
-    const element = open.at(-1) ?? top;
-    const value = (literal ?? plain)?.trim();
-    if (value) element[0].value = value;
-    if (isEnd) {
-      open.pop();
-      // Hadoop and others write `<name>` and `<value>` as elements.
-      const parent = (open.at(-1) ?? top)[0];
-      if (tag && /^(name|key|value)$/.test(tag) && element[0].value) parent[tag] = element[0].value;
-    } else if (tag) {
-      const pairs = [...attributes.matchAll(/([\w:.-]+)\s*=\s*(["'])(.*?)\2/gs)];
-      const child: typeof top = [Object.fromEntries(pairs.map(([, name, , text]) => [name, text]))];
-      element.push({ [tag]: child });
-      if (!attributes.endsWith('/') && open.length < 100) open.push(child);
-    }
-  }
-  return top;
+  const innermost = () => open[MOST_XML_LEVELS] ?? open.at(-1) ?? top;
+  const parser = sax.parser(true);
+  parser.onerror = () => parser.resume();
+  parser.ontext = parser.oncdata = (part) => {
+    (open.at(-1) ?? top).text += part;
+  };
+  parser.onopentag = ({ name, attributes }) => {
+    const element: XmlElement = [{ ...(attributes as Record<string, string>) }];
+    innermost().element.push({ [name]: element });
+    open.push({ element, text: '' });
+  };
+  parser.onclosetag = (name) => {
+    const { element, text } = open.pop() ?? top;
+    if (text.trim()) element[0].value = text.trim();
+    // Hadoop and others write `<name>` and `<value>` as elements.
+    if (/^(name|key|value)$/.test(name) && element[0].value) innermost().element[0][name] = element[0].value;
+  };
+  // The outer element closes what a damaged file leaves open.
+  parser.write(`<assay:file>${text}</assay:file>`).close();
+  return top.element;
 }

@@ -333,10 +333,8 @@ export class NativeProcess implements Guest {
       case 'exited':
         return { kind: 'exited', code: report.code, callers: () => this.callersOf(report) };
       case 'killed': {
-        const signal = signalName(report.signal);
-        // The names that earlier releases gave to crashes are derived from the log, which had no stack for these.
-        const stack = signal === 'SIGABRT' || signal === 'SIGTRAP' ? [] : this.stackOf(report);
-        return { kind: 'crashed', reason: `was killed by ${signal}`, stack, callers: () => this.callersOf(report) };
+        const reason = `was killed by ${signalName(report.signal)}`;
+        return { kind: 'crashed', reason, stack: this.stackOf(report), callers: () => this.callersOf(report) };
       }
       default:
         invariant(

@@ -234,13 +234,13 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
 
 /** The suite's properties: the number of runs by verdict and by reason, and their coverage. */
 function propertiesOf({ tally, reach, assertions = [] }: CampaignRecord): [name: string, value: string][] {
-  const runs = tally && {
+  const runs = {
     runs: countRuns(tally),
     ...byVerdict(tally),
     ...Object.fromEntries(byReason(tally).map(({ reason, runs }) => [`unknown: ${reason}`, runs])),
   };
   return [
-    ...Object.entries(runs ?? {}).map(([name, value]): [string, string] => [name, String(value)]),
+    ...Object.entries(runs).map(([name, value]): [string, string] => [name, String(value)]),
     ...assertions.map((each): [string, string] => [`${each.type}: ${each.message}`, stateOf(each)]),
     ...(reach?.classes ?? []).map(({ kind, name, times, runs }): [string, string] => [
       `${kind}: ${name}`,

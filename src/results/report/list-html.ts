@@ -158,7 +158,7 @@ function what({ head: entry, runs: stored }: ListGroup, href: (file: string) => 
         runs > 0 ? `${grouped(runs)} ${verdict}` : [],
       );
       const title = html`${kindOf(campaign).title}: ${campaign.system}${optionsInTitle(campaign)} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}`;
-      return html`${entry.files.includes(CAMPAIGN_FILES.html) ? html`<a href="${href(CAMPAIGN_FILES.html)}">${title}</a>` : title}${failures}
+      return html`${entry.files.includes(CAMPAIGN_FILES.json) ? html`<a href="${href(CAMPAIGN_FILES.html)}">${title}</a>` : title}${failures}
 <div class="checkfacts">${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${describeStoredRuns(stored, campaign)} · ${entry.id}</div>
 <div class="checkfacts">${describeWork(testedTotalsOf(campaign))}${campaign.bugs && ` · bugs: ${describeBugChanges(campaign.bugs)}`}</div>`;
     }

@@ -7,6 +7,7 @@ import { checkMemory } from '../../core/reading/memory-limit.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
 import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
+import { upgradeEvent } from './upgrade/events.js';
 
 export interface EventReaderOptions {
   /** Called if the last line is incomplete, as happens when the harness is killed. */
@@ -55,7 +56,7 @@ export async function* eventBatches(
   const loadCodec = async (): Promise<Codec> => (codec ??= await import('../../core/history/codec.js'));
   const decode = (content: string, { decodeEvent }: Codec): RunEvent => {
     checkNesting(content, file, line);
-    return decodeEvent(content, { file, line });
+    return upgradeEvent(decodeEvent(content, { file, line }));
   };
   const textOf = (piece: Uint8Array, start: number, end: number) =>
     decoder.decode(piece.subarray(start, piece[end - 1] === CARRIAGE_RETURN ? end - 1 : end));

@@ -7,6 +7,7 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { readLines } from '../../core/reading/line-reader.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { hideSecretsIn } from '../../core/secrets/hide-secrets.js';
+import { upgradeEvent } from './upgrade/events.js';
 
 export const LIVENESS_FILE = 'liveness.ndjson';
 
@@ -15,7 +16,7 @@ export function livenessText(events: readonly LivenessEvent[]): string {
 }
 
 /**
- * Reads the liveness events in a run's folder. Returns none if the file is missing, as in runs of older releases.
+ * Reads the liveness events in a run's folder. Returns none if the file is missing.
  *
  * @throws AssayError `bad-file`, naming file and line
  */
@@ -27,10 +28,10 @@ export async function readLivenessEvents(folder: string): Promise<LivenessEvent[
   for await (const { text, number: line } of readLines(file)) {
     if (text.trim() === '') continue;
     try {
-      const event: unknown = JSON.parse(text);
+      const event: LivenessEvent = JSON.parse(text);
       const issue = schema.safeParse(event).error?.issues[0];
       if (issue) throw new Error(`${issue.path.join('.') || 'the event'}: ${issue.message}`);
-      events.push(event as LivenessEvent);
+      events.push(event.kind === 'note' ? (upgradeEvent(event) as LivenessEvent) : event);
     } catch (error) {
       throw new AssayError(
         'bad-file',

@@ -18,7 +18,7 @@ export function reportedRunsOf(campaign: CampaignRecord): ReportedRun[] {
   return storedRunsOf(campaign).map((runId): ReportedRun => {
     const own = listed.get(runId);
     if (own) return { runId, title: own.title, verdict: own.verdict, seed: own.seed };
-    const title = caveats?.counts.find(({ example }) => example.runId === runId)?.example.title;
+    const title = caveats.counts.find(({ example }) => example.runId === runId)?.example.title;
     const run = varied.find((each) => each.runId === runId || each.title === title);
     if (run) return { runId, title: run.title, verdict: run.verdict, seed: run.options.seed };
     // An example that was interrupted has no verdict. The other runs were stored by `--bugs`, because they fail.

@@ -16,6 +16,7 @@ export const FORMATS = {
   releases: '915a9804',
   memories: '5531e0c29',
   cases: '4c84bc07d',
+  facts: '2dd63f2e5',
 } as const;
 
 /** A user's project, and what the old Assay stores in it. */

@@ -329,7 +329,7 @@ describe('a certification of a server in the simulator', () => {
   it('has one column for a workload on its page, and a passed test case for its evidence', async () => {
     const { record } = await certified({}, { variedRuns: 0 });
     expect(JSON.stringify(testedSection(record)).match(/>register[^<]*</g)).toEqual(['>register<']);
-    expect(campaignJunit(record)).toMatch(/what the profile requires"[^>]*><system-out>/);
+    expect(campaignJunit(record)).toMatch(/what the profile requires"[^>]*>\s*<system-out>/);
   });
 
   it("plays the standard scenarios that another shard's inconclusive run has left", async () => {

@@ -11,8 +11,6 @@ it.each([
   expect(rewordForUsers(stored)).toBe(shown);
 });
 
-it('recorded texts are shown in plain words, and warnings without the figures of the evidence', () => {
-  expect(rewordForUsers('no add (the harness gave up after 1.00 s)')).toBe('no add (Assay gave up after 1.00 s)');
-  expect(rewordForUsers('n2 has not gave a vote to n3')).toBe('n2 has not promoted n3');
+it('warnings are shown without the figures of the evidence', () => {
   expect(warningOf('Evidence: 10 acknowledged operations. n1 was slow. So was n2.')).toBe('n1 was slow. So was n2.');
 });

@@ -18,7 +18,6 @@ import {
   type CrashEvent,
   crashIn,
   type Excuse,
-  type NoteEvent,
   provenCrashIn,
   type RunEvent,
 } from '../../../core/history/events.js';
@@ -135,7 +134,7 @@ class CrashChecker implements Checker {
       undisturbed.toUs = Math.min(undisturbed.toUs, event.kind === 'fault' ? beganUsOf(event) : event.timeUs);
     if (event.kind === 'assertion' && isBroken(event)) this.broken.push(event);
     const note = event.kind === 'note' ? event : undefined;
-    const crash = crashIn(event) ?? (note?.excuse && crashOfOlder(note));
+    const crash = crashIn(event);
     if (!crash) return;
     const seen = { crash, excuse: note?.excuse };
     this.seen.push(seen);
@@ -227,8 +226,7 @@ class CrashChecker implements Checker {
   }
 
   private anomalyOf(crash: CrashEvent, isMarked = false): Anomaly {
-    const { node, timeUs } = crash;
-    const log = [...crash.log, ...(crash.sampledStack ?? [])];
+    const { node, timeUs, log } = crash;
     const near = { fromUs: timeUs - NEAR_US, toUs: timeUs + NEAR_US };
     const faults = this.timeline.faults(near);
     const [kind, place, formerPlaces] = [kindOf(crash), crashSignatureOf(crash), formerSignaturesOf(crash)];
@@ -280,19 +278,6 @@ function mayBreakConnections(event: RunEvent): boolean {
   if (event.kind === 'fail') return event.f === 'read';
   const crash = provenCrashIn(event);
   return crash ? !crash.hasSurvived : event.kind === 'fault' || event.kind === 'info' || event.kind === 'phase';
-}
-
-/** Older histories have only the text of an excused crash: "n1 stopped on a bad disk: REASON". */
-function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
-  const [, node = '', reason = text] = /^(?:the traitor )?(\S+)(?:.*?: (.*))?/.exec(text) ?? [];
-  return {
-    kind: 'crash',
-    timeUs,
-    node,
-    cause: text.includes(`${node} panicked`) ? 'panic' : 'exit',
-    reason,
-    log: [text],
-  };
 }
 
 /** The last line of an orderly shutdown, such as "stopped remote peer", does not say why the process has ended. */

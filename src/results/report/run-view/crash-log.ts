@@ -26,7 +26,7 @@ export function crashLogOf(crash: CrashEvent, logs: readonly LogLine[]): CrashLo
     complaint === undefined || crash.log.includes(complaint)
       ? crash.log
       : [...(crash.complaint ?? []), '…', ...crash.log];
-  const lines = [...log, ...(crash.sampledStack ?? [])].map(describeLogLine);
+  const lines = log.map(describeLogLine);
   const index = complaint === undefined ? indexOfReason(crash) : log.indexOf(complaint);
   const reason = lines[index];
   if (reason === undefined) return undefined;

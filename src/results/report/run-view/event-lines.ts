@@ -3,6 +3,7 @@ import type { RunEvent } from '../../../core/history/events.js';
 import { messageOf } from '../../../core/kernel/errors.js';
 import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { type Line, readLineBatches } from '../../../core/reading/line-reader.js';
+import { upgradeEvent } from '../../store/upgrade/events.js';
 
 /**
  * Extracts the step's name from a raw trace line, so that the many lines with messages need not be parsed. For a step
@@ -46,7 +47,7 @@ export async function visitEvents(
       if (text === '' || !wanted(text)) continue;
       let event: RunEvent;
       try {
-        event = decodeEvent(text, { file, line });
+        event = upgradeEvent(decodeEvent(text, { file, line }));
       } catch (error) {
         damage.lines++;
         damage.first ??= messageOf(error);

@@ -1,7 +1,6 @@
 import type { RunEvent } from '../../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../../core/history/timeline.js';
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
-import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { nodesOf } from '../../../core/ports/faults.js';
 import { entryPhrase } from '../../../core/ports/functions.js';
 import { describeFault } from '../../words/describe-fault.js';
@@ -54,13 +53,13 @@ export class FaultWindows {
       description: describeFault(fault, this.timeline.copied) + entryPhrase(inject.at),
       nodes: nodesOf(fault),
       fromUs,
-      inject: inPlainWords(inject.probe),
+      inject: inject.probe,
       ...(fault.kind === 'byzantine' && idleUs.has(inject.timeUs) && { idle: 'reported no misdeed' }),
       ...(inject.probe.confirmed && heal?.probe.hits?.length === 0 && { idle: 'hit nothing' }),
       acknowledged,
       toUs: heal?.timeUs ?? endUs,
       healed: heal !== undefined,
-      ...(heal && { heal: inPlainWords(heal.probe) }),
+      ...(heal && { heal: heal.probe }),
     }));
   }
 
@@ -68,8 +67,4 @@ export class FaultWindows {
     const dropped = this.acknowledged.size - MAX_FAULTS;
     return dropped > 0 ? [`${dropped} faults after the first ${MAX_FAULTS}`] : [];
   }
-}
-
-function inPlainWords(probe: FaultWindow['inject']): FaultWindow['inject'] {
-  return { ...probe, detail: rewordForUsers(probe.detail) };
 }

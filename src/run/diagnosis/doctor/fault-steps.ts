@@ -1,7 +1,6 @@
 import type { Client } from '../../../core/contracts/system.js';
 import { byzantinePromiseOf } from '../../../core/contracts/tolerance.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { allLinks, type Fault } from '../../../core/ports/faults.js';
 import { describeAttempt, type ExaminedCluster, type OperationAttempt } from './examined-cluster.js';
 import { readBack, returnedWrittenValue, wrongOutcomeFinding } from './operation-steps.js';
@@ -163,7 +162,7 @@ async function updateUnder(
   const probe = [injected.probe, healed].find(({ confirmed }) => !confirmed);
   if (probe)
     return failed(
-      `the fault or its end was not confirmed: ${rewordForUsers(probe.detail)}`,
+      `the fault or its end was not confirmed: ${probe.detail}`,
       'Check that `status` really sends a request to the node.',
     );
   const after = await patient.repeat(() => patient.update());

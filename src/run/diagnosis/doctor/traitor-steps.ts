@@ -1,6 +1,5 @@
 import { byzantinePromiseOf, toleranceOf } from '../../../core/contracts/tolerance.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
-import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { ExaminedCluster } from './examined-cluster.js';
 import { wrongOutcomeFinding } from './operation-steps.js';
 import { failed, ok, type StepResult, skipped, warning } from './step.js';
@@ -46,7 +45,7 @@ export async function tryTwin(patient: ExaminedCluster, whyNot: string | undefin
   await twin.undo();
   if (!twin.probe.confirmed)
     return failed(
-      rewordForUsers(twin.probe.detail),
+      twin.probe.detail,
       'A twin (a second copy of a node) must start with the same `command`, from a copy of the disk.',
     );
   if (update.answer.type !== 'ok')

@@ -20,6 +20,15 @@ function judgeEnd(code: number, texts: readonly string[], situation: Partial<Cra
 }
 
 describe('the reports of crashes', () => {
+  it('give an abort the same name whether the backend has its stack or not', () => {
+    const log = said(10, ["terminate called after throwing an instance of 'std::out_of_range'", '  what():  map::at']);
+    const names = [[], ['at abort (libc.so.6+0x26)', 'at apply (node+0x12)']].map((stack) => {
+      const end = { kind: 'crashed', reason: 'was killed by SIGABRT', stack } as const;
+      return crashSignatureOf(newReports().ofEnd(log, 20_000, end, ORDINARY).crash);
+    });
+    expect(names).toEqual(['map at', 'map at']);
+  });
+
   it('quote the panic of a crashed process, once', () => {
     const reports = newReports();
     const log = said(500, ['ready', ...GO_PANIC]);

@@ -299,6 +299,7 @@ describe('configuration', () => {
     ['a.xml', '<c><passwords><item><![CDATA[%]]></item></passwords><port>8080</port></c>'],
     ['a.xml', '<c><property><value>%</value><name>db.password</name></property></c>'],
     ['a.xml', '<c><add value="%" key="Password"/></c>'],
+    ['a.xml', '<?xml version="1.0"?><!DOCTYPE c><c><b>R & D</x></b><passwords><item>%'],
     ['a.yaml', 'password: ${DB_PASSWORD:-%}'],
     ['secrets.yaml', 'db: %'],
     ['.env', 'PORT=8080\nexport DB_PASSWORD=%'],
@@ -307,6 +308,11 @@ describe('configuration', () => {
     expect(secretsOfFile(`/${name}`, text)).toContainEqual(expect.stringContaining('some plain words'));
     expect(secretsOfFile(`/${name}`, text).join()).not.toContain('8080');
     expect(secretKindOf(`/${name}`, [text])).toBeDefined();
+  });
+
+  it('in XML has the secret that the program reads, without escapes', () => {
+    const text = '<c><passwords><item>salt &amp; pepper&#33;</item></passwords></c>';
+    expect(secretsOfFile('/a.xml', text)).toContain('salt & pepper!');
   });
 
   it('may have a secret as a key', () => {

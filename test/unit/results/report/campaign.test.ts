@@ -152,19 +152,19 @@ describe('JUnit', () => {
     const enough = campaignJunit(
       sampleCampaign([run('valid')], { reach: REACH, evidence: { verdict: 'valid', summary: 'Enough.' } }),
     );
-    expect([count(enough, 'testsuite'), count(enough, 'property'), count(enough, 'error')]).toEqual([2, 2, 0]);
-    expect(enough).toContain('<property name="state: split &lt;vote&gt;" value="0 times in 0 runs"/>');
+    expect([count(enough, 'testsuite'), count(enough, 'property'), count(enough, 'error')]).toEqual([2, 6, 0]);
+    expect(enough).toContain('<property name="state: split &lt;vote>" value="0 times in 0 runs"/>');
     const tooLittle = { verdict: 'unknown', summary: 'No split vote.', wayOut: 'Try kill.' } as const;
     const unknown = campaignJunit(
       sampleCampaign([run('valid')], { verdict: 'unknown', reach: REACH, evidence: tooLittle }),
     );
     expect([count(unknown, 'failure'), count(unknown, 'error')]).toEqual([0, 1]);
-    expect(unknown).toContain('message="No split vote.">Try kill.&#10;replay: npx --no assay certify raft');
+    expect(unknown).toContain('message="No split vote.">Try kill.\nreplay: npx --no assay certify raft');
   });
 
   it('has a suite for each run of a campaign, and an error if the campaign was stopped', () => {
     const whole = campaignJunit(sampleCampaign([run('valid'), run('invalid')]));
-    expect([count(whole, 'testsuite'), count(whole, 'testcase'), count(whole, 'failure')]).toEqual([2, 6, 1]);
+    expect([count(whole, 'testsuite'), count(whole, 'testcase'), count(whole, 'failure')]).toEqual([3, 6, 1]);
     const cut = campaignJunit(sampleCampaign([run('valid')], { finished: false, verdict: 'unknown' }));
     expect([count(cut, 'testsuite'), count(cut, 'error')]).toEqual([2, 1]);
   });

@@ -23,7 +23,7 @@ function campaignOf(...causes: readonly (string | undefined)[]) {
   const runs = campaign.runs.map((run, index): CampaignRun => {
     const cause = causes[index];
     if (cause === 'valid') return { ...run, verdict: 'valid' };
-    return { ...run, wallMs: 1000 + index, runId: `run-${index}`, ...(cause !== undefined && { cause }) };
+    return { ...run, wallMs: 1000 + index, runId: `run-${index}`, cause };
   });
   return { ...campaign, runs };
 }

@@ -212,9 +212,7 @@ describe('a hunt', () => {
     expect(page).toContain('<li>n1 voted twice.</li>');
     for (const id of ['story', 'smallest', 'inconclusive']) expect(page).toContain(`href="../${id}/report.html"`);
     expect(wordsOf(page)).toContain('4 of 60 runs found a violation. The first run with a violation: run 2.');
-    expect(campaignJunit(hunt)).toMatch(
-      /<failure [^>]*> {2}n1 voted twice\.&#10;.*replay: npx --no assay replay story</,
-    );
+    expect(campaignJunit(hunt)).toMatch(/<failure [^>]*> {2}n1 voted twice\.\n.*replay: npx --no assay replay story</s);
   });
 
   it('is listed with a link to its page, and deleted with its runs', async () => {

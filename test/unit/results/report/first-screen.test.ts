@@ -18,7 +18,7 @@ import { suggestedKnownEntries } from '../../../../src/results/verdict/known.js'
 import { tallyOfLists } from '../../../../src/results/verdict/tally.js';
 import { describeLimits } from '../../../../src/results/words/describe-limits.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { sampleCampaign, sampleHunt } from './sample-campaign.js';
+import { recounted, sampleCampaign, sampleHunt } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
 const root = mkdtempSync(join(tmpdir(), 'assay-screen-'));
@@ -28,7 +28,7 @@ const { record: stored } = writeSampleRun(root, { verdict: 'valid', seconds: 1, 
 const sample = sampleCampaign([stored]);
 const run = sample.runs[0] as CampaignRun;
 const idle = { checker: 'idle', verdict: 'valid', summary: 'Nothing to see.' } as const;
-const VALID: CampaignRecord = {
+const VALID = recounted({
   ...sample,
   runs: [
     { ...run, checks: [idle] },
@@ -36,7 +36,7 @@ const VALID: CampaignRecord = {
   ],
   evidence: { verdict: 'valid', summary: 'The runs reached everything.' },
   leftOut: ['byzantine on sim (no traitors)', 'duplicate on docker (Try --backend sim)'],
-};
+});
 
 function screenOf(record: CampaignRecord, verbose = false, folder = resolve('results/campaign')): string[] {
   const lines: string[] = [];
@@ -64,9 +64,9 @@ describe('the end of a campaign on the terminal', () => {
     const short = { ...tested, title: 'varied run', options: runOptions({ system: 'raft' }) };
     const varied = [
       { ...short, verdict: 'valid' as const },
-      { ...short, verdict: 'unknown' as const },
+      { ...short, verdict: 'unknown' as const, doubt: { reason: 'thin-evidence' as const, summary: '' } },
     ];
-    expect(screenOf({ ...VALID, runs: [{ ...run, ...tested }], varied }).slice(0, 3)).toEqual([
+    expect(screenOf(recounted({ ...VALID, runs: [{ ...run, ...tested }], varied })).slice(0, 3)).toEqual([
       'valid: no violation in 3 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
       '1 of them was unknown (1 with too little evidence). The verdict is based on the 2 valid runs.',
       'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. Assay checked 10,000 steps of the nodes against the specification.',
@@ -111,7 +111,9 @@ describe('the end of a campaign on the terminal', () => {
 
   it('names a check that judged no run, a flag that would test more, and evidence that is lacking', () => {
     const evidence = { verdict: 'unknown', summary: 'No leader changed.' } as const;
-    expect(screenOf({ ...VALID, runs: VALID.runs.slice(1), leftOut: ['kill (give --durable)'], evidence })).toEqual(
+    expect(
+      screenOf(recounted({ ...VALID, runs: VALID.runs.slice(1), leftOut: ['kill (give --durable)'], evidence })),
+    ).toEqual(
       expect.arrayContaining([
         'No leader changed.',
         'not checked, or only in part: idle in 1 of 1 run',
@@ -378,7 +380,7 @@ describe('the page and the terminal', () => {
   it('count the runs of a certification alike, with the varied and the unknown ones', () => {
     const short = { counts: run.counts, title: 'varied run', options: runOptions({ system: 'raft' }) };
     const varied = (['valid', 'valid', 'unknown'] as const).map((verdict) => ({ ...short, verdict }));
-    const record = { ...VALID, varied };
+    const record = recounted({ ...VALID, varied });
     const [headline, unknown, tested = ''] = screenOf(record);
     const page = textOf(record);
     expect([headline, unknown]).toEqual([expect.stringContaining('in 5 runs'), expect.stringMatching(/^1 of them/)]);
@@ -392,6 +394,7 @@ describe('the page and the terminal', () => {
     const hunt = {
       ...sampleHunt(stored),
       failures: [],
+      properties: undefined,
       hunt: { avoided: { restart: 12 } },
     } as unknown as CampaignRecord;
     const record = { ...hunt, known: { file: 'known.json', failures: [], runs: 0, verdict: 'valid' as const } };

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import sax from 'sax';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runJunit } from '../../../../src/results/report/junit.js';
 import { renderHtml } from '../../../../src/results/report/run-html.js';
@@ -53,7 +54,9 @@ describe('hostile names and values', () => {
 
   it('leave JUnit XML well-formed', () => {
     const xml = runJunit(record);
-    expect(xml).not.toMatch(/<img|\]\]>/);
+    expect(xml).not.toContain('<img');
+    expect(xml.replace(/="[^"]*"/g, '')).not.toContain(']]>');
+    expect(() => sax.parser(true).write(xml).close()).not.toThrow();
     expect(xml.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
     const names = [...xml.matchAll(/<\/?([a-z-]+)/g)].map(([, name]) => name);
     expect(new Set(names)).toEqual(new Set(['testsuites', 'testsuite', 'testcase', 'failure', 'system-out']));

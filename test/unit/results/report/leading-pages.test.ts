@@ -8,7 +8,6 @@ import {
   renderCertificateHtml,
   renderCertificateText,
 } from '../../../../src/campaign/certificate/render-certificate.js';
-import type { Certificate } from '../../../../src/campaign/certificate/schema.js';
 import { checkFiles } from '../../../../src/campaign/certificate/verify-files.js';
 import { HUNT_RULES } from '../../../../src/campaign/strategies/hunt/hunt-rules.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
@@ -19,6 +18,7 @@ import { KNOWN_FAILURES_FILE, knownFailuresText } from '../../../../src/results/
 import { suggestedKnownEntries } from '../../../../src/results/verdict/known.js';
 import { describeTested } from '../../../../src/results/words/describe-tested.js';
 import { bug, schedule, stateWith } from '../../campaign/bugs/sample-bugs.js';
+import { recounted } from './sample-campaign.js';
 import { writeSampleCertificate } from './sample-certificate.js';
 
 const root = mkdtempSync(join(tmpdir(), 'assay-leading-'));
@@ -158,7 +158,7 @@ describe("a campaign's page", () => {
 
   it('says why a property was broken more often than its only run', () => {
     const bugs = { ...NIGHT.bugs, replays: [{ file: 'schedule', tries: 2 }] };
-    const page = renderCampaignHtml({ ...NIGHT, runs: [failed], bugs } as CampaignRecord);
+    const page = renderCampaignHtml(recounted({ ...NIGHT, runs: [failed], bugs } as CampaignRecord));
     expect(page).toMatch(/The only run found a violation.*Assay also made 2 replays of stored bugs/s);
     expect(renderCampaignHtml(NIGHT)).not.toContain('Assay also made');
   });

@@ -32,7 +32,7 @@ const CHECKS: CheckResult[] = [
   { ...valid, checker: 'wary', caveat: 'warning', summary: 'Two masters.' },
 ];
 const run = { ...writeSampleRun(root, { verdict: 'valid', seconds: 1, rate: 10 }).record, checks: CHECKS };
-const campaign = campaignRecordSchema.parse({ ...sampleCampaign([run]), runs: [summaryOfRun(run, 'one', false)] });
+const campaign = campaignRecordSchema.parse(sampleCampaign([run], { runs: [summaryOfRun(run, 'one', false)] }));
 
 function printed(print: (session: Session) => void): string {
   const lines: string[] = [];
@@ -96,7 +96,7 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
   it('in JUnit', () => {
     for (const xml of [runJunit(run), campaignJunit(campaign)]) {
       expect(xml).toContain('tests="3" failures="0" errors="0" skipped="1"');
-      expect(xml).toMatch(/: idle" [^>]*><skipped message="Nothing to see\."\/>/);
+      expect(xml).toMatch(/: idle" [^>]*>\s*<skipped message="Nothing to see\."\/>/);
       expect(xml).toContain('<system-err>Warning: Two masters.</system-err>');
     }
   });

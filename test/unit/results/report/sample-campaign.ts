@@ -1,3 +1,4 @@
+import { brokenBy } from '../../../../src/results/properties/count.js';
 import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import { storedCampaignSchema } from '../../../../src/results/store/upgrade/campaign.js';
@@ -52,6 +53,11 @@ export function withTotals(
   return { tally: tallyOfLists(record), caveats: sumOfCaveats(caveats), ...record };
 }
 
+/** The record with the tally and the caveats of the runs that it lists now. */
+export function recounted({ tally: _, caveats: __, ...record }: CampaignRecord): CampaignRecord {
+  return withTotals(record);
+}
+
 /** What is read from a `campaign.json` of format 1 with these fields. */
 export function readAsFormat1(record: object): CampaignRecord {
   return storedCampaignSchema.parse(JSON.parse(JSON.stringify({ ...record, format: 1 })));
@@ -82,6 +88,10 @@ export function sampleHunt({ options, replay, reproduced }: RunRecord): Campaign
         story: { runId: 'story', replay: 'npx --no assay replay story', events: ['n1 voted twice.'] },
       },
     ],
+    properties: brokenBy({ rule: 'VoteOnce', checker: 'raft-safety' }).map((each) => ({
+      ...each,
+      runs: { broken: 4 },
+    })),
     search: { systemOptions: {}, operations: 2502, faults: 56 },
     evidence: { verdict: 'valid', summary: 'The runs reached 178 situations.' },
     command: 'npx --no assay hunt raft --seed 7',

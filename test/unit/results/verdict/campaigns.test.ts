@@ -8,7 +8,7 @@ import type {
   TallyRow,
 } from '../../../../src/results/store/campaign-record.js';
 import type { FailureOccurrence } from '../../../../src/results/store/occurrences.js';
-import { causeOf, causesOf, changesSince, describeChanges } from '../../../../src/results/verdict/causes.js';
+import { causesOf, changesSince, describeChanges } from '../../../../src/results/verdict/causes.js';
 import { caveatsOfRun, lacksExample, sumOfCaveats } from '../../../../src/results/verdict/caveats.js';
 import {
   addPlaces,
@@ -74,8 +74,8 @@ describe('the causes of runs', () => {
       'evidence 1',
     ]);
     expect(
-      [{ cause: 'the harness stopped' }, { cause: undefined }, { cause: undefined, checks: [] }].map((old) =>
-        causeOf(broken('A', old)),
+      [{ cause: 'the harness stopped' }, { cause: undefined }, { cause: undefined, checks: [] }].map(
+        (old) => readAsFormat1(campaignWith({ runs: [broken('A', old)] })).runs[0]?.cause,
       ),
     ).toEqual(['an early stop', 'own', 'an early stop']);
   });

@@ -1,7 +1,9 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import dockerignore from '@balena/dockerignore';
 import { describe, expect, it } from 'vitest';
 import { buildContextOf } from '../../../../../src/backends/docker/containers/build-context.js';
+import { tryOrUndefined } from '../../../../../src/core/kernel/thrown.js';
 import { temporaryFolder } from '../../../../support/program.js';
 
 const FILES = ['.env', 'A.md', 'a.log', 'd/.env', 'd/b.log', 'd/e/keep'];
@@ -35,6 +37,17 @@ describe('the context of a build', () => {
     ['!a.log\n[^A].*\n\\A.md', 'A.md a.log'],
   ])('lacks what %j excludes', (text, expected) => {
     expect(leftOut({ '.dockerignore': text })).toBe(expected);
+  });
+
+  // When the library passes this, it can replace `Dockerignore`.
+  it.each([
+    ['**.log', 'a.log'],
+    ['a(1).env', 'a(1).env'],
+    ['c++.key', 'c++.key'],
+  ])('lacks what %j excludes, which @balena/dockerignore would send or refuse', (pattern, file) => {
+    const names = buildContextOf(join(folderWith({ '.dockerignore': pattern, [file]: '' }), 'Dockerfile'));
+    expect(names.map(({ name }) => name)).not.toContain(file);
+    expect(tryOrUndefined(() => dockerignore.default({ ignorecase: false }).add(pattern).ignores(file))).not.toBe(true);
   });
 
   it("follows the Dockerfile's own list in place of the folder's", () => {

@@ -3,6 +3,7 @@ import { checkEvents } from '../../../../../src/checkers/common/check-events.js'
 import { crashChecker } from '../../../../../src/checkers/nodes/crashes/crashes.js';
 import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
 import type { CrashEvent, Excuse, RunEvent } from '../../../../../src/core/history/events.js';
+import { upgradeEvent } from '../../../../../src/results/store/upgrade/events.js';
 import { setAsideKnownFailures } from '../../../../../src/results/verdict/known-findings.js';
 import { kill } from '../../events.js';
 
@@ -86,7 +87,7 @@ describe('the checker of crashes', () => {
   });
 
   it('counts what was excused, and says so', async () => {
-    const note = (excuse: Excuse): RunEvent => ({ kind: 'note', timeUs: 0, text: 'n1 stopped', excuse });
+    const note = (excuse: Excuse): RunEvent => upgradeEvent({ kind: 'note', timeUs: 0, text: 'n1 stopped', excuse });
     const result = await judge(note('bad-disk'), note('no-member'), note('bad-disk'));
     expect(result).toMatchObject({ verdict: 'valid', facts: { excused: 3 } });
     expect(result.marked).toMatchObject([{ reason: 'bad-disk', nodes: ['n1'], times: 2 }, { reason: 'no-member' }]);
