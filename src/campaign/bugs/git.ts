@@ -9,8 +9,8 @@ import { canProveFix } from './rates.js';
 /** The commit of the working folder. An image or a job of CI may have no repository, but a variable. */
 export function currentCommit(): string | undefined {
   const { ASSAY_COMMIT, GITHUB_SHA, CI_COMMIT_SHA } = process.env;
-  const named = [ASSAY_COMMIT, git('rev-parse', 'HEAD'), GITHUB_SHA, CI_COMMIT_SHA];
-  return named.find((commit) => /^[\da-f]{7,64}$/.test(commit ?? ''));
+  const isCommit = (commit = ''): boolean => /^[\da-f]{7,64}$/.test(commit);
+  return isCommit(ASSAY_COMMIT) ? ASSAY_COMMIT : [git('rev-parse', 'HEAD'), GITHUB_SHA, CI_COMMIT_SHA].find(isCommit);
 }
 
 /**

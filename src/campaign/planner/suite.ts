@@ -52,6 +52,8 @@ type PlayedRun = Pick<RunSummary, 'cases' | 'verdict' | 'doubt' | 'stoppedBy' | 
 
 /** The conformance suite on one cluster: which cases it can have, their runs, and what has become of each. */
 export class Suite {
+  private readonly rows: ReadonlyMap<string, CaseRow>;
+
   /** @param faults the kinds of fault that the steps may use */
   private constructor(
     private readonly drawer: RunDrawer,
@@ -59,7 +61,9 @@ export class Suite {
     readonly faults: readonly FaultKind[],
     private readonly playable: readonly ConformanceCase[],
     readonly lotSizes: readonly number[],
-  ) {}
+  ) {
+    this.rows = new Map(state.cases.map((row) => [row.name, row]));
+  }
 
   /**
    * Undefined if no backend can steer the system.
@@ -215,7 +219,7 @@ export class Suite {
   }
 
   rowOf(name: string): CaseRow {
-    return this.state.cases.find((row) => row.name === name) as CaseRow;
+    return this.rows.get(name) as CaseRow;
   }
 
   private giveUpAll(): void {

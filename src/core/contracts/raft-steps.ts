@@ -165,7 +165,7 @@ const PATTERNS = Object.entries(SENTENCES).map(([verb, sentence]) => {
   return { verb: verb as Verb, pattern: new RegExp(`^${source}$`, 'i') };
 });
 
-/** A campaign reads the same steps each time that it plans a run. */
+/** A run by lot reads the same steps again and again. */
 const patternOf = memoized((text) => PATTERNS.find(({ pattern }) => pattern.test(text)));
 
 const FAULT_OF: Partial<Record<Verb, FaultKind>> = {
@@ -252,6 +252,13 @@ export function linesOfWays(text: string): string[][] {
  * @throws AssayError `bad-option` for a line that is no step, and for a way without steps
  */
 export function parseScripts(text: string): Script[] {
+  return [...knownScripts(text)];
+}
+
+/** A campaign reads the same scripts each time that it plans a run. */
+const knownScripts = memoized(scriptsIn, 2000);
+
+function scriptsIn(text: string): readonly Script[] {
   const scripts = linesOfWays(text).map((lines): Script => {
     const skipsStalls = /^try$/i.test(lines[0] ?? '');
     const then = lines.findIndex((line) => /^then$/i.test(line));

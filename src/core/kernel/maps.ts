@@ -37,13 +37,13 @@ export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) =>
 }
 
 /** A function of a short text, such as a field's name, that keeps its first 4,000 results. */
-export function memoized<Result>(compute: (text: string) => Result): (text: string) => Result {
+export function memoized<Result>(compute: (text: string) => Result, longest = 100): (text: string) => Result {
   const known = new Map<string, Result>();
   return (text) => {
     let result = known.get(text);
     if (result === undefined) {
       result = compute(text);
-      if (known.size < 4000 && text.length <= 100) known.set(text, result);
+      if (known.size < 4000 && text.length <= longest) known.set(text, result);
     }
     return result;
   };
