@@ -20,8 +20,9 @@ import { pathFromProject, projectFolder } from '../../guests/linux/project.js';
 /** Settings are small, and have few files. */
 const MOST = { bytes: 2 ** 18, filesOfFolder: 200, files: 1000, paths: 5000 } as const;
 
-/** They list packages, whose names may be anything. */
-const OF_TOOLS = /(^|\/)(package(-lock)?|tsconfig[\w.]*|pnpm-lock)\.\w+$/;
+/** They list packages, whose names may be anything, or folders of sources, which would use up the files that are read. */
+const OF_TOOLS =
+  /(^|\/)(package(-lock)?|[jt]sconfig[\w.]*|pnpm-lock|biome|knip|\.?ruff|\.golangci|\.?(rustfmt|clippy)|\.(eslint|prettier)rc)\.\w+$/;
 
 /** A campaign has many runs with the same texts as options. */
 const examined = new WeakMap<System, Set<string>>();
