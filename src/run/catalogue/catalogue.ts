@@ -319,12 +319,14 @@ export function findWorkload(system: System, name: string, catalogue: Catalogue)
   const workloads = workloadsByName(system, catalogue);
   if (workloads.has(name) || !name.includes(',')) return findPlugin('workload', name, workloads);
   const parts = name.split(',').map((each) => findPlugin('workload', each, workloads));
-  requireSharing(parts, system);
   const known = getOrAdd(combinations, workloads, () => new Map<string, Workload>());
-  return getOrAdd(known, name, () => combinedWorkload(parts));
+  return getOrAdd(known, [name, system.workloadsRunAlone, system.leaderless, !system.ownWorkloads].join(), () => {
+    requireSharing(parts, system);
+    return combinedWorkload(parts);
+  });
 }
 
-/** A hunt asks for a combination many times for each episode, and zod would compile its options each time. */
+/** A hunt asks for a combination many times for each episode, and would compare its parts and compile its options each time. */
 const combinations = new WeakMap<ReadonlyMap<string, Workload>, Map<string, Workload>>();
 
 function workloadsByName(system: System, { workloads }: Catalogue): ReadonlyMap<string, Workload> {

@@ -11,10 +11,12 @@ import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { FAULT_KINDS, hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import { isCodeSweep } from '../../core/ports/functions.js';
+import { variablesReferredToBy } from '../../core/secrets/references.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from './change-stages.js';
@@ -119,8 +121,7 @@ export function planNemesis(
   abilities: Abilities,
 ): PlannedNemesis {
   const { name } = nemesis;
-  const schema = schemaOf(nemesis);
-  const options = parseOptions(`nemesis ${name}`, schema, given);
+  const [options, written] = optionsOf(nemesis, given);
   requireKnownKinds(nemesis, nemesis.needs(options));
   const survivable = defaultAbilities(abilities, place.system, place.systemOptions);
   const wanted = ifPossible
@@ -182,13 +183,34 @@ export function planNemesis(
     maintenanceActions: place.system.maintenanceActions,
     kinds,
     leftOut,
-    spec: { name, options: asCommandLineOptions(schema, given) },
+    spec: { name, options: written },
   };
+}
+
+type Options = Record<string, unknown>;
+
+/** By the given options as JSON. Parsing them anew would take a third of the time in which a campaign plans its runs. */
+const knownOptions = new WeakMap<Nemesis, Map<string, readonly [Options, Options]>>();
+const MOST_KNOWN_OPTIONS = 2000;
+
+/** The options as the nemesis gets them, and as the run's record has them. */
+function optionsOf(nemesis: Nemesis, given: Readonly<Options>): readonly [parsed: Options, written: Options] {
+  const known = getOrAdd(knownOptions, nemesis, () => new Map());
+  const key = Object.values(given).every((value) => typeof value === 'string') ? JSON.stringify(given) : '';
+  const earlier = known.get(key);
+  if (earlier) return [{ ...earlier[0] }, { ...earlier[1] }];
+  const parsed = parseOptions(`nemesis ${nemesis.name}`, schemaOf(nemesis), given);
+  const written = asCommandLineOptions(schemaOf(nemesis), given);
+  // A plugin may change an object, and the variable of a secret may get another value.
+  const isPlain = Object.values(parsed).every((value) => typeof value !== 'object');
+  if (known.size >= MOST_KNOWN_OPTIONS) known.clear();
+  if (key && isPlain && variablesReferredToBy(written).length === 0) known.set(key, [{ ...parsed }, { ...written }]);
+  return [parsed, written];
 }
 
 /** Whether the options leave the kinds of fault to the nemesis, and it has some among these. */
 function choosesAmong(nemesis: Nemesis, options: PlannedNemesis['options'], abilities: Abilities): boolean {
-  const usual = nemesis.raftScript ? undefined : schemaOf(nemesis).safeParse({}).data;
+  const usual = nemesis.raftScript ? undefined : tryOrUndefined(() => optionsOf(nemesis, {})[0]);
   if (!usual || !isDeepStrictEqual(nemesis.needs(options), nemesis.needs(usual))) return false;
   return supportOf(nemesis, options, abilities).kinds.length > 0;
 }
