@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Backend } from '../../src/backends/cluster.js';
 import { performRequest, type RequestEnvironment } from '../../src/campaign/runs/perform-request.js';
-import type { Pool } from '../../src/campaign/runs/pool/run-pool.js';
+import { type Pool, RunPool } from '../../src/campaign/runs/pool/run-pool.js';
 import type { RunRequest } from '../../src/campaign/runs/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../src/campaign/runs/run-summary.js';
 import { SIMULATED_TRAITS } from '../../src/core/contracts/traits.js';
@@ -28,6 +28,16 @@ export function huntedRequest(options: RunOptions, traces = true): RunRequest {
 export function performHunted(options: RunOptions, catalogue: Catalogue, traces = true): Promise<RunSummary> {
   return performRequest(huntedRequest(options, traces), inMemory(catalogue));
 }
+
+/**
+ * Performs a search's runs on this thread, and compares none with a second execution. A search would otherwise start a thread,
+ * which takes seconds to load the sources.
+ */
+export const ON_THIS_THREAD: Pool = {
+  width: () => 1,
+  perform: (request, given) => new RunPool(0, given.catalogue).perform({ ...request, comparesForMs: undefined }, given),
+  async close() {},
+};
 
 /** How a run of {@link imaginaryPool} ends. */
 export type Ending = 'valid' | UnknownReason['reason'] | FailureId;

@@ -7,6 +7,7 @@ import { performRequest } from '../../../src/campaign/runs/perform-request.js';
 import { changedFilesIn } from '../../../src/campaign/strategies/hunt/change/parse-diff.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { ON_THIS_THREAD } from '../../support/campaign-runs.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { buildRaces, NATIVE_GUESTS } from '../../support/native-systems.js';
 import { PACKAGE_ROOT } from '../../support/program.js';
@@ -46,7 +47,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('go'))('a change to a str
     const options = { system: 'races', systemOptions: { bin, race: 'cas' }, backend: 'sim', seed: 1 };
     const { record } = await hunt(
       { ...options, workload: { name: 'register', options: {} }, change: { since: 'pull.diff', files } },
-      await smallEnvironment({ catalogue, runs: 1 }),
+      await smallEnvironment({ catalogue, runs: 1, pool: ON_THIS_THREAD }),
     );
     const { functions = [] } = record.hunt?.changed ?? {};
     expect(functions.map(({ name, reach }) => `${name}: ${reach}`)).toEqual([

@@ -4,14 +4,13 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { CONTINUATIONS } from '../../../src/campaign/planner/follow-ups/continuations.js';
 import { coverageObserver } from '../../../src/campaign/runs/observers/coverage.js';
-import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { imaginaryPool } from '../../support/campaign-runs.js';
+import { imaginaryPool, ON_THIS_THREAD } from '../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { PYTHON_RAFT } from '../../support/python-raft.js';
@@ -40,20 +39,15 @@ const CALM = runOptions({
 
 describe.skipIf(await lacksSupervisor())('with a Raft in Python', () => {
   it('a hunt goes on from the step at which a checker warned', async () => {
-    const here = new RunPool(0, catalogue);
     const runs: RunSummary[] = [];
     const environment = await smallEnvironment({
       catalogue,
       runs: 2,
       onCounted: (_, run) => runs.push(run),
       pool: {
-        width: () => 1,
-        close: () => here.close(),
+        ...ON_THIS_THREAD,
         perform: (request, given) =>
-          here.perform(
-            { ...request, comparesForMs: undefined, ...(request.title === 'run 1' && { options: CALM }) },
-            given,
-          ),
+          ON_THIS_THREAD.perform({ ...request, ...(request.title === 'run 1' && { options: CALM }) }, given),
       },
     });
     await hunt(GIVEN_OPTIONS, environment);

@@ -20,6 +20,7 @@ import { describeGaps } from '../../../src/results/words/describe-gaps.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/execution/trial.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
+import { ON_THIS_THREAD } from '../../support/campaign-runs.js';
 import { compileTo } from '../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { buildRaces, NATIVE_GUESTS } from '../../support/native-systems.js';
@@ -212,7 +213,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
   it('a hunt holds threads, and tells what never ran', async () => {
     const givenOptions = { system: 'races', systemOptions: { bin }, seed: 1 };
     const runs: RunSummary[] = [];
-    const environment = await smallEnvironment({ catalogue, runs: 2 });
+    const environment = await smallEnvironment({ catalogue, runs: 2, pool: ON_THIS_THREAD });
     const { record, folder: results } = await hunt(givenOptions, {
       ...environment,
       onCounted: (_, run) => runs.push(run),

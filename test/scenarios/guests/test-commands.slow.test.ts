@@ -28,6 +28,7 @@ import { planRun } from '../../../src/run/plan/plan-run.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';
 import { TEST_COMMAND_FAULTS } from '../../../src/scenarios/test-commands.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
+import { ON_THIS_THREAD } from '../../support/campaign-runs.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { folderWith } from '../../support/plugin-folder.js';
 
@@ -365,7 +366,7 @@ describe.skipIf(lacks)('test commands', () => {
   const hunting = (environment: ReturnType<typeof setUpWith>, runs: number) =>
     hunt(
       { system: 'tally', systemOptions: {}, seed: 1 },
-      { ...environment, runs, jobs: 1, failFast: true, shrinks: true },
+      { ...environment, runs, pool: ON_THIS_THREAD, failFast: true, shrinks: true },
     );
 
   it('show a hunt an answer before the sync in its first run, with a short story', async () => {
