@@ -9,6 +9,7 @@ import { canMake, DESIGNS, type Design } from '../../bench/suite/designs.js';
 import { playCases } from '../../bench/suite/matrix.js';
 import { caseCatalogue, caseSteps, playSteps, switchRaft } from '../../support/cases.js';
 import { lacksSupervisor } from '../../support/native.js';
+import { sized } from '../../support/nightly.js';
 import { lacksGo } from '../../support/requirements.js';
 
 const cannotRun = (await lacksGo()) || (await lacksSupervisor());
@@ -28,8 +29,6 @@ const SAMPLE = [
   ['paper', 'deposed-leader'],
   ['paper', 'late-vote-request-at-follower'],
   ['paper', 'overwritten-change'],
-  ['paper', 'interrupted-snapshot'],
-  ['etcd', 'figure-8'],
   ['etcd', 'truncation-during-sync'],
   ['etcd', 'read-at-slow-leader'],
   ['etcd', 'leaving-leader-after-joint'],
@@ -41,7 +40,13 @@ const SAMPLE = [
   ['leases', 'retry-after-snapshot'],
   ['leases', 'old-snapshot'],
   ['etcd', 'vote-of-promoted-node'],
+] as const;
+
+/** With their mistakes, these cells take minutes of the nodes' time, or are among the mistakes of another test. */
+const COSTLY_SAMPLE = [
+  ['paper', 'interrupted-snapshot'],
   ['etcd', 'return-by-snapshot'],
+  ['etcd', 'figure-8'],
 ] as const;
 
 /** The results of seeds up to the first with the wanted one, so that no test needs a lucky seed. A correct server has no violation. */
@@ -67,13 +72,15 @@ async function expectCaught(played: ConformanceCase, design: Design, mistake: st
 
 describe.skipIf(cannotRun)('a server that only its messages and clients show', () => {
   it('fails no case if it is correct, and passes nine in ten', async () => {
-    let open = CONFORMANCE_CASES;
-    for (let seed = 1; seed <= 3 && open.length > 0.1 * CONFORMANCE_CASES.length; seed++) {
+    // The first cases are the cheapest, so this takes some of each cost.
+    const cases = CONFORMANCE_CASES.filter((_, index) => index % sized(4, 1) === 0);
+    let open = cases;
+    for (let seed = 1; seed <= 3 && open.length > 0.1 * cases.length; seed++) {
       const { rows, violations } = await playCases(open, designNamed('etcd'), 'none', seed);
       expect(violations).toEqual([]);
       open = rows.filter(({ result }) => result !== 'passed').map(({ name }) => caseNamed(name));
     }
-    expect(open.length).toBeLessThanOrEqual(0.1 * CONFORMANCE_CASES.length);
+    expect(open.length).toBeLessThanOrEqual(0.1 * cases.length);
   });
 
   it.each([
@@ -106,9 +113,9 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     await expectCaught(caseNamed(name), design, mistake);
   });
 
-  it.each([
+  it.each<[string, number, string, string]>([
     ['waits-for-tick', 0, 'half-is-enough', 'commit-by-half'],
-    ['pre-vote', 0, 'half-elects', 'half-of-the-votes'],
+    ...sized<[string, number, string, string][]>([], [['pre-vote', 0, 'half-elects', 'half-of-the-votes']]),
     ['no-op', 1, 'keeps-match', 'reelected-leader'],
     ['no-op', 2, 'counts-old-acknowledgements', 'late-acknowledgement-of-replaced-entries'],
   ])(
@@ -143,7 +150,11 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     });
   });
 
-  it.each(SAMPLE)(
+  it.each(sized(COSTLY_SAMPLE.slice(0, 2), []))('of the design %s passes the case %s', async (design, name) => {
+    expect(await resultsUntil('passed', [[caseNamed(name)], designNamed(design), 'none'])).toContain('passed');
+  });
+
+  it.each([...SAMPLE, ...sized([], [...COSTLY_SAMPLE])])(
     'of the design %s fails the case %s with its mistake, and passes it without',
     async (design, name) => {
       const [own, played] = [designNamed(design), caseNamed(name)];
@@ -319,7 +330,7 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     expect([verdict, cases?.length]).toEqual(['valid', 1]);
   });
 
-  it.each([3, 5])(
+  it.each(sized([3], [3, 5]))(
     'elects many leaders by lot among %i correct nodes, with transfers, held syncs and snapshots',
     async (nodes) => {
       const { design, batch } = designNamed('leases');

@@ -32,6 +32,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/execution/trial.js';
 import { buildFolder, lacksSupervisor, lacksTool, takeLog } from '../../support/native.js';
 import { NATIVE_GUESTS } from '../../support/native-systems.js';
+import { nightly } from '../../support/nightly.js';
 import { lacksPackages } from '../../support/requirements.js';
 import { ScriptedGuests } from '../../support/scripted-guests.js';
 
@@ -140,7 +141,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
     expect(await simulated(program, 4)).toEqual(first);
   });
 
-  it.skipIf(lacksPackages())('are stored as JaCoCo reports them', async () => {
+  nightly(it.skipIf(lacksPackages()))('are stored as JaCoCo reports them', async () => {
     const run = execa({ cwd: folder });
     for (const artifact of [`agent:${JACOCO}:jar:runtime`, `cli:${JACOCO}:jar:nodeps`])
       await run`mvn -q dependency:copy -Dartifact=org.jacoco:org.jacoco.${artifact} -DoutputDirectory=.`;

@@ -58,7 +58,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     'the comparison of a prefix ends long before the run',
     async () => {
       const { checks, facts } = await performTrial(
-        etcdRun(1, 10, []),
+        etcdRun(1, sized(4, 10), []),
         withDeterminismCheck(environment, undefined, true),
       );
       const check = checks.find(({ checker }) => checker === 'determinism');

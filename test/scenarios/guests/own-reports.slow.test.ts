@@ -11,6 +11,7 @@ import races from '../../guests/native/systems/races.js';
 import { compile } from '../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { buildRaces, NATIVE_GUESTS } from '../../support/native-systems.js';
+import { nightly } from '../../support/nightly.js';
 
 const all = await loadCatalogue(undefined);
 const folder = buildFolder();
@@ -61,7 +62,8 @@ describe.skipIf(cannotRun || lacksTool('go'))('a program in Go', () => {
     },
   );
 
-  it('has one failure for each data race, which names both lines', async () => {
+  // Go compiles its library anew for the race detector.
+  nightly(it)('has one failure for each data race, which names both lines', async () => {
     const [args, env] = [['-race', './race'], { CGO_ENABLED: '1', CC: 'cc' }];
     const program = await compile('mistakes', { compiler: 'go', args, folder: 'native/mistakes/go', env });
     const record = await runWith(program, 'race');

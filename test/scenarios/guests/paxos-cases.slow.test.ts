@@ -37,7 +37,7 @@ describe.skipIf(cannotRun)('Viewstamped Replication without a disk', () => {
         ...{ system: 'switch-vsr', systemOptions: { mistake: 'never-recovers' }, backend: 'sim', nodes: 3, seed: 1 },
         ...{ rate: 10, timeLimitMs: 5000, nemeses: [{ name: 'kill', options: { target: 'one', interval: '1s' } }] },
       },
-      { catalogue: await paxosCatalogue() },
+      { catalogue: await paxosCatalogue(), needsOnlyVerdict: true },
     );
     expect(checks.find(({ checker }) => checker === 'catch-up')?.verdict).toBe('invalid');
   });

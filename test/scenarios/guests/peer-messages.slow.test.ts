@@ -66,7 +66,8 @@ async function runOf(needed: number, nemesis: string, isRead = true) {
   const events: string[] = [];
   const { checks, options } = await run(
     { system: system.name, nodes: 3, nemeses, rate: 5, seed: 1, timeLimitMs: 2000, recoveryMs: 1000 },
-    { catalogue, onEvent: (event) => events.push(JSON.stringify(event)) },
+    // The server serves no client, and Assay would wait long to see whether it is only slow.
+    { catalogue, needsOnlyVerdict: true, onEvent: (event) => events.push(JSON.stringify(event)) },
   );
   return { events, options, catalogue, check: checks.find(({ checker }) => checker === 'raft-messages') };
 }

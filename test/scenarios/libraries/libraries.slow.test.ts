@@ -119,18 +119,23 @@ describe.skipIf(LACKS.libraries)("a node of Debian's release", () => {
   });
 });
 
-it.skipIf(LACKS.packages).each([
+const UPGRADES = [
   ['hashicorp-raft', '1.6.0', '1.7.3'],
   ['etcd-raft', '3.5.21', '3.6.0'],
-])('%s is upgraded from %s to %s', async (system, release, later) => {
-  const nemeses = parsePluginSpecs('nemesis', `upgrade:to=release=${later},interval=2s,duration=4s,rounds=1`);
-  const options = { system, systemOptions: { release }, nodes: 3, nemeses, timeLimitMs: 12_000, rate: 20, seed: 1 };
-  const { facts, counts, checks } = await performTrial(runOptions(options), environment);
-  expect(counts.faults.upgrade?.confirmed).toBeGreaterThan(0);
-  expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
-  // Those of the two programs, and that of the whole build.
-  expect(new Set(String(facts.programHash).split(', ')).size).toBe(3);
-});
+];
+
+it.skipIf(LACKS.packages).each(UPGRADES.slice(0, sized(1, 2)))(
+  '%s is upgraded from %s to %s',
+  async (system, release, later) => {
+    const nemeses = parsePluginSpecs('nemesis', `upgrade:to=release=${later},interval=2s,duration=4s,rounds=1`);
+    const options = { system, systemOptions: { release }, nodes: 3, nemeses, timeLimitMs: 12_000, rate: 20, seed: 1 };
+    const { facts, counts, checks } = await performTrial(runOptions(options), environment);
+    expect(counts.faults.upgrade?.confirmed).toBeGreaterThan(0);
+    expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+    // Those of the two programs, and that of the whole build.
+    expect(new Set(String(facts.programHash).split(', ')).size).toBe(3);
+  },
+);
 
 describe.skipIf(LACKS.libraries)('a checkout', () => {
   const runOver = (system: string, source: string) =>

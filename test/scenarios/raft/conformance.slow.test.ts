@@ -60,7 +60,7 @@ it('a Maelstrom node that does not sync its log fails a case, and passes it if i
 
 const SERVERS = (await lacksGo()) || (await lacksSupervisor()) ? [] : [await switchRaft()];
 
-it.each([{ system: 'raft' }, ...SERVERS, MAELSTROM])(
+it.each([{ system: 'raft' }, ...SERVERS, ...sized([], [MAELSTROM])])(
   'the schedule of steps by lot repeats their run: $system',
   async (cluster) => {
     const recorder = new ScheduleRecorder();

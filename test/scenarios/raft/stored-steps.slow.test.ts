@@ -15,6 +15,7 @@ import { type FailureId, firstFailureOf } from '../../../src/results/verdict/fai
 import { stepsByLot } from '../../../src/scenarios/conformance/index.js';
 import { caseSteps, caseCatalogue as catalogue, playCase, playSteps, switchRaft } from '../../support/cases.js';
 import { lacksSupervisor } from '../../support/native.js';
+import { sized } from '../../support/nightly.js';
 import { quickAssay } from '../../support/quick-assay.js';
 import { lacksGo } from '../../support/requirements.js';
 
@@ -36,12 +37,12 @@ async function shrunk(found: FailingRun): Promise<ScheduledRun> {
   return (await shrinkSchedule(found, environment))?.options as ScheduledRun;
 }
 
-/** How many of ten other timings have the outcome. */
-async function timingsWith(outcome: string, run: RunOptions, failure: FailureId): Promise<number> {
+/** The share of other timings that have the outcome. */
+async function timingsWith(outcome: string, run: RunOptions, failure: FailureId, tries = 10): Promise<number> {
   let times = 0;
-  for (let number = 101; number <= 110; number++)
+  for (let number = 101; number <= 100 + tries; number++)
     times += Number((await playTry(independentTimings(run, number), failure, environment)).outcome === outcome);
-  return times;
+  return times / tries;
 }
 
 describe('a failure by lot', () => {
@@ -61,8 +62,8 @@ describe('a failure by lot', () => {
   it('is shrunk to a few steps that fail in nine of ten timings, and pass without the mistake', async () => {
     const run = await shrunk(found);
     expect(countSteps(run.schedule)).toBeLessThan(Math.min(15, countSteps(found.scheduled.schedule)));
-    expect(await timingsWith('failed', run, found.failure)).toBeGreaterThanOrEqual(9);
-    expect(await timingsWith('passed', { ...run, systemOptions: {} }, found.failure)).toBeGreaterThanOrEqual(9);
+    expect(await timingsWith('failed', run, found.failure)).toBeGreaterThanOrEqual(0.9);
+    expect(await timingsWith('passed', { ...run, systemOptions: {} }, found.failure)).toBeGreaterThanOrEqual(0.9);
   });
 });
 
@@ -90,7 +91,7 @@ it.skipIf((await lacksGo()) || (await lacksSupervisor()))(
     const failure = firstFailureOf(record) as FailureId;
     const { scheduled } = (await attemptToReproduce(record.options, failure, environment)) as FailingRun;
     const run = { ...scheduled, rate: 10 };
-    expect(await timingsWith('failed', run, failure)).toBeGreaterThanOrEqual(9);
+    expect(await timingsWith('failed', run, failure, sized(3, 10))).toBeGreaterThanOrEqual(0.9);
     const { outcome } = await playTry({ ...run, ...(await switchRaft()) }, failure, environment);
     expect(outcome).toBe('passed');
   },

@@ -67,6 +67,7 @@ describe('a run with several workloads', () => {
       ...SHORT,
       systemOptions: { reads: 'follower' },
       rate: 1000,
+      timeLimitMs: 800,
       workloadOptions: { 'register.keys': '1' },
     };
     const { record } = await perform(runOptions({ ...stale, workload: 'unique-ids,register' }), store);
@@ -88,7 +89,7 @@ describe('a run with several workloads', () => {
   });
 
   it('has each failure once, even if two workloads show it', async () => {
-    const stale = { ...SHORT, systemOptions: { reads: 'follower' }, rate: 1000 };
+    const stale = { ...SHORT, systemOptions: { reads: 'follower' }, rate: 1000, timeLimitMs: 800 };
     const workloadOptions = { 'register.keys': '1', 'append.keys': '1' };
     const { record } = await perform(runOptions({ ...stale, workload: 'register,append', workloadOptions }));
     expect(summaryOfRun(record, '', false).failedWorkloads).toEqual(['register', 'append']);

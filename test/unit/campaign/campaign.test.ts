@@ -140,7 +140,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
         if (made.includes('harness') || valid === 0) expect(record.verdict).not.toBe('valid');
       },
     );
-    await fc.assert(property, { numRuns: sized(8, 200), seed: 1 });
+    await fc.assert(property, { numRuns: sized(4, 200), seed: 1 });
   });
 
   it('is the same on one thread, on many, and after an interruption', async () => {

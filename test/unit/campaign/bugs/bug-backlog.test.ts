@@ -107,6 +107,8 @@ describe('a stale read that came with a needless fault', () => {
       nodes: 3,
       nemeses,
       timeLimitMs: 1000,
+      rate: 100,
+      workloadOptions: { keys: '1' },
       seed: 1,
     });
     occurrence.runId = (await executeRun(options, environment)).id;

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { StoredCampaign } from '../../../../src/campaign/runs/environment.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
@@ -169,6 +169,8 @@ const STEPS = [
 ];
 
 it('over any nights, also with a damaged memory, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
+  // Each campaign would ask git.
+  vi.stubEnv('ASSAY_COMMIT', 'abcdef0');
   const environment = await smallEnvironment();
   let projects = 0;
   const property = fc.asyncProperty(

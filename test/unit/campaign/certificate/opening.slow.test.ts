@@ -7,11 +7,12 @@ import { certificateText, seal } from '../../../../src/campaign/certificate/seal
 import { verifyCertificate } from '../../../../src/campaign/certificate/verify-certificate.js';
 import { certify } from '../../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../../src/campaign/strategies/certify/options.js';
+import type { Catalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { linesOf } from '../../../support/hunt-checks.js';
-import { SMALL, smallEnvironment } from '../../../support/small-campaign.js';
+import { SMALL, smallCatalogue, smallEnvironment } from '../../../support/small-campaign.js';
 
-async function certified(options: Partial<CertifyOptions>) {
-  const environment = await smallEnvironment();
+async function certified(options: Partial<CertifyOptions>, plugins: Partial<Catalogue> = {}) {
+  const environment = await smallEnvironment({ catalogue: { ...(await smallCatalogue()), ...plugins } });
   const campaign = await certify({ ...SMALL, ...options }, environment);
   const read = (name: string) => readFileSync(join(campaign.folder, name), 'utf8');
   const [text = ''] = read('certificate.txt').split('\nCampaign ');
@@ -62,7 +63,9 @@ it('a valid certificate opens with what holds, the faults, the build, the gaps a
 });
 
 it('an invalid certificate names the broken property, and verify notices if its row is changed', async () => {
-  const { campaign, environment, text, json } = await certified({ systemOptions: { reads: 'follower' }, rate: 100 });
+  // The bug shows without a fault, so one run will do.
+  const stale = { systemOptions: { reads: 'follower' }, rate: 100 };
+  const { campaign, environment, text, json } = await certified(stale, { nemeses: new Map() });
   expect(text).toContain('Do not ship this build: it violates “Linearizability”');
   expect(text).toMatch(/✗ Linearizability +broken in \d runs?: stale-read/);
 

@@ -149,7 +149,7 @@ describe('the contradiction in an illegal bank history', () => {
 
   it('holds for every initial ledger, if it does not depend on the initial one', () => {
     let open = 0;
-    for (let seed = 1; seed <= 300; seed++) {
+    for (let seed = 1; seed <= sized(90, 300); seed++) {
       const random = new Random(seed);
       const shape = { operations: 40, clients: 3, crashes: random.pick([0, 0.1]), times: 15 };
       const options = { told: random.pick([0, 0.5, 1]), reads: 0.3, opens: 0.1 };
@@ -166,7 +166,7 @@ describe('the contradiction in an illegal bank history', () => {
         expect(check(bank(initial), part).verdict, `seed ${seed} ${JSON.stringify(initial)}`).toBe('illegal');
       }
     }
-    expect(open).toBeGreaterThan(100);
+    expect(open).toBeGreaterThan(sized(30, 100));
   });
 
   it('is one read and one result in a long history, without the operations between them', () => {

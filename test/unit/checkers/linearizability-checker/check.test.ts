@@ -8,6 +8,7 @@ import {
   type RegisterOutput,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { ResumableCheck } from '../../../../src/checkers/linearizability-checker/resumable-check.js';
+import { sized } from '../../../support/nightly.js';
 import { hardQueue } from '../parallel-checker/hard-queue.js';
 import { isLinearizable } from './brute-force.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
@@ -142,7 +143,7 @@ describe('an explanation', () => {
 describe('an explanation that does not depend on the initial state', () => {
   it('is a contradiction for every state at its beginning, and for every effect of running operations', () => {
     let open = 0;
-    for (let seed = 1; seed <= 50; seed++) {
+    for (let seed = 1; seed <= sized(20, 50); seed++) {
       const shape = { operations: 260, clients: 4, crashes: 0, times: 20, values: 3, cas: 0.3 };
       const history = spoilRegister(seed, registerHistory(seed, shape));
       const violation = check(casRegister(), history, { timeoutMs: 20_000 }).partitions[0]?.violation;
@@ -165,7 +166,7 @@ describe('an explanation that does not depend on the initial state', () => {
         }
       }
     }
-    expect(open).toBeGreaterThan(10);
+    expect(open).toBeGreaterThan(sized(4, 10));
   });
 });
 

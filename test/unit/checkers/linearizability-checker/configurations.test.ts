@@ -9,6 +9,7 @@ import {
 } from '../../../../src/checkers/linearizability-checker/register/sweep/configurations.js';
 import { TransitionTrail } from '../../../../src/checkers/linearizability-checker/register/sweep/trail.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 
 const WORDS = 2;
 const COUNTS = 2;
@@ -94,7 +95,7 @@ const texts = (list: readonly Plain[]) => list.map((plain) => JSON.stringify(pla
 describe('configurations of a register sweep', () => {
   it('are kept only if no other dominates them, and then replace those that they dominate', () => {
     let dominated = 0;
-    for (let seed = 1; seed <= 300; seed++) {
+    for (let seed = 1; seed <= sized(60, 300); seed++) {
       const random = new Random(seed);
       const configurations = new Configurations(WORDS, COUNTS, new MemoryBudget());
       const all: Plain[] = [];
@@ -115,7 +116,7 @@ describe('configurations of a register sweep', () => {
       expect(configurations.count).toBe(living.length);
       expect(read(configurations).map(({ result: _, ...rest }) => rest)).toEqual(living);
     }
-    expect(dominated).toBeGreaterThan(300);
+    expect(dominated).toBeGreaterThan(sized(50, 300));
   });
 
   it('can become many, and copying one does not change the original', () => {

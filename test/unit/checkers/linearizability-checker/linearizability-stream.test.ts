@@ -49,7 +49,7 @@ describe('a stream', () => {
 
   it('agrees with a check of the whole history if it discards many operations', () => {
     const seen = new Map<string, number>();
-    for (let seed = 1; seed <= 400; seed++) {
+    for (let seed = 1; seed <= sized(120, 400); seed++) {
       const random = new Random(seed);
       const history = registerHistory(seed, {
         operations: random.int(80, 300),
@@ -67,8 +67,8 @@ describe('a stream', () => {
       const algorithm = `${whole} by ${result.partitions[0]?.algorithm}`;
       seen.set(algorithm, (seen.get(algorithm) ?? 0) + 1);
     }
-    expect(seen.get('legal by unique-writes monitor')).toBeGreaterThan(50);
-    expect(seen.get('illegal by unique-writes monitor')).toBeGreaterThan(50);
+    expect(seen.get('legal by unique-writes monitor')).toBeGreaterThan(sized(15, 50));
+    expect(seen.get('illegal by unique-writes monitor')).toBeGreaterThan(sized(15, 50));
   });
 
   it('agrees with a check of the whole history on lists', () => {

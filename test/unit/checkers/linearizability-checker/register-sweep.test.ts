@@ -19,6 +19,7 @@ import { Search } from '../../../../src/checkers/linearizability-checker/search.
 import { Random } from '../../../../src/core/kernel/random.js';
 import { registers } from '../../../support/history-families/cells.js';
 import { generate } from '../../../support/history-families/generate.js';
+import { sized } from '../../../support/nightly.js';
 import { isLinearizable } from './brute-force.js';
 import { answered } from './core.js';
 import { type RegisterHistory, registerHistory as randomHistory, spoilRegister } from './histories.js';
@@ -56,7 +57,7 @@ function shuffled<Item>(random: Random, items: readonly Item[]): Item[] {
 describe('a register sweep', () => {
   it('agrees with a search through all orders, even if half of the operations crashed', () => {
     const count = { legal: 0, illegal: 0 };
-    for (let seed = 1; seed <= 3000; seed++) {
+    for (let seed = 1; seed <= sized(1200, 3000); seed++) {
       const history = shuffled(new Random(seed), crashedHistory(seed));
       const { problem, sweep } = sweepOf(history);
       const outcome = sweep.run(Number.POSITIVE_INFINITY);
@@ -66,7 +67,7 @@ describe('a register sweep', () => {
         expect(isLinearization(model, problem, outcome.order), `seed ${seed}`).toBe(true);
       count[expected]++;
     }
-    expect(Math.min(count.legal, count.illegal)).toBeGreaterThan(500);
+    expect(Math.min(count.legal, count.illegal)).toBeGreaterThan(sized(200, 500));
   });
 
   it('names the first return that makes the history illegal, if it names one', () => {

@@ -110,7 +110,7 @@ describe('the judge, on behaviours of the model', () => {
     'finds nothing, and checks the commits, with the designs $designs',
     ({ designs }) => {
       const size = sizeOf(3, designs);
-      const results = behaviours(size, 1, sized(12, 60)).map((steps, seed) => judged(size, steps, seed).result);
+      const results = behaviours(size, 1, sized(6, 60)).map((steps, seed) => judged(size, steps, seed).result);
       expect(results.flatMap(({ anomalies }) => anomalies)).toEqual([]);
       expect(results.map(({ verdict }) => verdict)).not.toContain('unknown');
       const commits = results.flatMap(({ properties = [] }) =>
@@ -137,7 +137,7 @@ describe('the judge, on behaviours of the model', () => {
         for (const steps of behaviours(size, seed, 2))
           for (const change of changes) expect(judged(size, steps, seed, { change }).result.anomalies).toEqual([]);
       }),
-      { numRuns: sized(12, 200) },
+      { numRuns: sized(6, 200) },
     );
   });
 

@@ -32,11 +32,10 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('rustc'))('async Rust', (
   it
     .skipIf(process.arch !== 'x64')
     .each([
-      '-g',
       OPTIMIZED,
       '-Cdebuginfo=1 -Copt-level=3',
       '-g -Copt-level=s -Csymbol-mangling-version=v0',
-      '-g -Copt-level=3 -Cpanic=abort -Ccodegen-units=1',
+      ...sized([], ['-g', '-g -Copt-level=3 -Cpanic=abort -Ccodegen-units=1']),
     ])('an async fn is entered once for each call, however often it is polled: %s', async (flags) => {
     const guests = new ScriptedGuests(1, ['calls.rs']);
     const sight = guests.sight as FunctionWatch;

@@ -26,8 +26,8 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
 
   it('answers generated sequences of calls as the real kernel does', async () => {
     const file = await compileC('sequences', folder);
-    const batch = sized(50, 200);
-    for (let first = 0; first < sized(50, 2000); first += batch) {
+    const batch = sized(25, 200);
+    for (let first = 0; first < sized(25, 2000); first += batch) {
       const { calls, differences } = await compareSequences(file, folder, first, batch);
       expect(differences).toEqual([]);
       expect(calls).toBeGreaterThan(25 * batch);

@@ -159,7 +159,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       return file;
     };
 
-    it.each(['-Copt-level=0', '-Copt-level=3'])(
+    it.each(sized(['-Copt-level=3'], ['-Copt-level=0', '-Copt-level=3']))(
       'shows where each task waits, and none that has ended: %s',
       async (flags) => {
         const file = await build(flags);

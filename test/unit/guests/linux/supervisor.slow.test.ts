@@ -16,7 +16,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
 
   let real: string[] | undefined;
   // One test for each seed: on a busy machine, all together can take longer than a test may.
-  const seeds = Array.from({ length: sized(3, 100) }, (_, at) => at + 1);
+  const seeds = Array.from({ length: sized(2, 100) }, (_, at) => at + 1);
   it.each(seeds)('gets the answers of the real kernel, however its threads take turns: seed %i', async (seed) => {
     const file = await compileC('calls.c', folder);
     real ??= (await execa(file, { cwd: mkdtempSync(join(folder, 'real-')) })).stdout.split('\n');

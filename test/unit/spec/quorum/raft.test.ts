@@ -8,6 +8,7 @@ import type { Server } from '../../../../spec/raft/server.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 import { figure8, type Start, startingFrom } from '../raft/starts.js';
 
 /** A leader proposes its whole log. A server accepts its whole log anew when that ends with an entry of its term. */
@@ -76,7 +77,7 @@ describe("Raft's specification", () => {
 
   it('obeys them in long behaviours of three servers with restarts', () => {
     const random = new Random(1);
-    const walks = { walks: 60, steps: 120, random: () => random.float() };
+    const walks = { walks: sized(20, 60), steps: 120, random: () => random.float() };
     const { violation, coverage } = simulate(underSharedRules(raft(bounds(3, 5, 3, 2))), walks);
     expect(violation).toBeUndefined();
     expect(coverage.find(({ name }) => name === 'AdvanceCommitIndex')?.distinct).toBeGreaterThan(0);

@@ -38,7 +38,7 @@ describe('the rules of all quorum protocols', () => {
 
     it('hold in long behaviours of four nodes, which take every step', () => {
       const random = new Random(1);
-      const walks = { walks: sized(40, 5000), steps: 150, random: () => random.float() };
+      const walks = { walks: sized(15, 5000), steps: 150, random: () => random.float() };
       const model = quorum.specification({ nodes: 4, terms: 4, log: 2, restarts: 2, features });
       const { violation, coverage } = simulate(model, walks);
       expect(violation).toBeUndefined();

@@ -14,7 +14,7 @@ import { referenceScript, type Script, threadedScript } from './scripts.js';
 
 /** Any seed must pass: `ASSAY_DIALECT_SEED=7 ASSAY_DIALECTS=20 npx vitest run raft-messages/dialects`. */
 const SEED = Number(process.env.ASSAY_DIALECT_SEED ?? 1);
-const DIALECTS_FOR_EACH = Number(process.env.ASSAY_DIALECTS ?? sized(3, 40));
+const DIALECTS_FOR_EACH = Number(process.env.ASSAY_DIALECTS ?? sized(1, 40));
 const GIVEN: PeerMessages = { decoder: 'json-lines', ports: 'all' };
 
 function judge({ nodes }: Script, traffic: readonly PeerTraffic[], given = GIVEN): CheckResult {

@@ -7,6 +7,7 @@ import { RUN_RECORD_FILE } from '../../../../../src/results/store/results.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../../../src/run/execution/execute-run.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
+import { sized } from '../../../../support/nightly.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
 const STALE = { rule: 'stale-read', checker: 'linearizability' };
@@ -24,6 +25,7 @@ const FORGETS_ALL = {
     systemOptions: { mutant: 'persist-nothing' },
     nodes: 1,
     workload: 'append',
+    rate: sized(30, 200),
     nemeses: [{ name: 'kill', options: { target: 'all', interval: '500ms', duration: '10ms' } }],
   },
   fixed: { mutant: 'persist-vote-not-durable' },
@@ -39,7 +41,7 @@ async function planned(
   bug: typeof READS_AT_FOLLOWERS | typeof FORGETS_ALL = READS_AT_FOLLOWERS,
 ) {
   const environment = await smallEnvironment({ catalogue: await loadCatalogue(undefined) });
-  const options = runOptions({ system: 'raft', timeLimitMs: 2000, rate: 200, seed: 1, ...bug.run });
+  const options = runOptions({ system: 'raft', timeLimitMs: sized(800, 2000), rate: 200, seed: 1, ...bug.run });
   const folder = environment.store.open((await executeRun(options, { ...environment, onProgress: () => {} })).id);
   const file = folder.file(RUN_RECORD_FILE);
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll(bug.shows.rule, failure.rule));

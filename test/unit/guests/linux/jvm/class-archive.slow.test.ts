@@ -40,7 +40,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
     });
 
     it.each<[string, (bytes: Buffer) => Buffer]>([
-      ['empty', () => Buffer.of()],
+      ...sized<[string, () => Buffer][]>([], [['empty', () => Buffer.of()]]),
       ['overwritten after its header', (bytes) => bytes.fill(0xff, 2 ** 16)],
     ])('has the same events if the archive in the cache is %s', async (_, damage) => {
       const intact = await run('-cp all.jar');
