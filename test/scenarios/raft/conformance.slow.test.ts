@@ -11,6 +11,7 @@ import { caseCatalogue, caseSteps, playCase, playSteps, switchRaft } from '../..
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { effectsOf } from '../../support/mutants.js';
 import { lacksSupervisor } from '../../support/native.js';
+import { sized } from '../../support/nightly.js';
 import { lacksGo } from '../../support/requirements.js';
 
 const MAELSTROM = { system: 'maelstrom', workload: 'lin-kv', systemOptions: { bin: DURABLE_RAFT, durable: true } };

@@ -12,6 +12,7 @@ import {
 import { loadGuest } from '../../../../src/guests/load.js';
 import { compile } from '../../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
+import { sized } from '../../../support/nightly.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
 const OPTIMIZED = '-g -Copt-level=1';

@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { hostPathOf } from '../../../../../src/guests/linux/launch.js';
 import { loadGuest } from '../../../../../src/guests/load.js';
 import { buildFolder, lacksSupervisor, lacksTool, outcomeOf } from '../../../../support/native.js';
+import { sized } from '../../../../support/nightly.js';
 
 const ARCHIVE = '-XX:SharedArchiveFile=';
 
