@@ -26,6 +26,8 @@ export class Runtime {
   private readonly process: GuestProcess;
   /** Node stops draining its ticks when one throws. The rest must not run in the worker's next process. */
   private mayHaveTicks = false;
+  /** What has just reached the worker uncaught. Node 24 reports an error twice if a tick has thrown it. */
+  private escaped: { readonly error: unknown } | undefined;
 
   constructor(channel: Channel, first: SyscallReply, compiled: CompiledProgram) {
     const system = new SyscallClient(channel, first);
@@ -51,13 +53,21 @@ export class Runtime {
         return done();
       }
       this.mayHaveTicks = false;
+      this.escaped = undefined;
       setImmediate(step);
       if (!isOver) this.guard(() => tasks.next().value?.());
     };
     step();
   }
 
-  uncaught(error: unknown, origin = 'uncaughtException'): void {
+  /** Takes an error that a tick or a microtask has thrown. */
+  escape(error: unknown): void {
+    const isEcho = this.escaped !== undefined && Object.is(this.escaped.error, error);
+    this.escaped = isEcho ? undefined : { error };
+    if (!isEcho) this.uncaught(error);
+  }
+
+  private uncaught(error: unknown, origin = 'uncaughtException'): void {
     const { process } = this;
     this.mayHaveTicks = true;
     if (this.system.isOver) return;

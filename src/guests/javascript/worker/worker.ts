@@ -21,7 +21,7 @@ let compiled: CompiledProgram;
 let runtime: Runtime | undefined;
 
 process.on('uncaughtException', (error) => {
-  if (runtime) return runtime.uncaught(error);
+  if (runtime) return runtime.escape(error);
   process.removeAllListeners('uncaughtException');
   process.nextTick(() => {
     throw error;
