@@ -4,6 +4,7 @@ import { FIRST_FAULTS } from '../../../src/cli/templates/plugin-templates.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/execution/trial.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { sized } from '../../support/nightly.js';
 
 const own = await loadCatalogue(undefined);
 const raft = findPlugin('system', 'raft', own.systems);
@@ -19,7 +20,7 @@ it.each([
   ['is declared leaderless', { leaderless: true }, {}],
 ])('a correct system that %s passes that test with any seed', async (_, fields, systemOptions) => {
   const catalogue = { ...own, systems: new Map([['mine', { ...raft, name: 'mine', ...fields }]]) };
-  for (let seed = 1; seed <= 6; seed++) {
+  for (let seed = 1; seed <= sized(2, 6); seed++) {
     const options = runOptions({ system: 'mine', systemOptions, nemeses, timeLimitMs: 15_000, rate: 20, seed });
     const { verdict, narrative } = await performTrial(options, { catalogue, signal: new AbortController().signal });
     expect(verdict, `seed ${seed}: ${narrative.join(' ')}`).toBe('valid');
