@@ -203,7 +203,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^src/systems/',
-        pathNot: '^src/systems/(plugin|clients|decoders|raft-messages|quorum-messages)/',
+        pathNot: '^src/systems/(plugin|clients|decoders|messages)/',
       },
       to: { path: '^src/', pathNot: [...FRONT_DOOR, '^src/systems/(?!plugin/|clients/|decoders/)', '^src/consensus/'] },
     },

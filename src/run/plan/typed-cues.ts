@@ -2,7 +2,7 @@ import type { PeerMessages } from '../../core/contracts/peer-messages.js';
 import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import { messageType } from '../../core/history/message-type.js';
 import { RAFT_MESSAGE_TYPES } from '../../core/history/raft/schema.js';
-import { keysOf } from '../../systems/quorum-messages/fact-lines.js';
+import { keysOf } from '../../systems/messages/facts/fact-lines.js';
 
 /** The fields of a message that a type can name. */
 type Fields = Readonly<Record<string, unknown>> & Pick<FactMessage, 'facts'>;

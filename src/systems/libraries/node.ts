@@ -12,8 +12,8 @@ import type { RequestResult } from '../maelstrom/dialect.js';
 import { MaelstromExchange, type Question } from '../maelstrom/exchange.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import { optionsSchema } from '../maelstrom/options.js';
-import type { NameMapping } from '../raft-messages/mapping.js';
-import { raftObserver } from '../raft-messages/observer.js';
+import type { NameMapping } from '../messages/raft/mapping.js';
+import { raftObserver } from '../messages/raft/observer.js';
 
 /** The nodes' messages use the names from Maelstrom's tutorial. */
 const MAPPING: NameMapping = { entry: { command: ['command'] }, firstIndex: 1, quorums: 'majority' };

@@ -26,7 +26,7 @@ import {
 import { ExchangedMessages } from './exchanged-messages.js';
 import { excusedInWords, RuleResults, uncheckedInWords } from './findings.js';
 import { allowLateHandling, checkSend, describeMessage, recordReceive } from './messages.js';
-import { NetworkTrace } from './network/network-trace.js';
+import { NetworkTrace } from '../../quorum/raft/judge.js';
 import { PartialNode } from './node.js';
 import type { TraceContents } from './observed.js';
 import { type PossibleState, UNKNOWN_STATE } from './possible-state.js';

@@ -3,7 +3,7 @@ import type { PartialMessage, PartialTraceEvent } from '../../../core/history/ra
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { MessageOf } from '../partial/network/seen-message.js';
+import type { MessageOf } from '../../quorum/raft/context.js';
 import { MESSAGE_POINTS } from './message-points.js';
 
 type Point = keyof typeof MESSAGE_POINTS;

@@ -5,9 +5,9 @@ import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
-import { draftFacts, type Sample } from '../../../systems/quorum-messages/draft.js';
-import { keysOf } from '../../../systems/quorum-messages/fact-lines.js';
-import { FactReader } from '../../../systems/quorum-messages/fact-reader.js';
+import { draftFacts, type Sample } from '../../../systems/messages/facts/draft.js';
+import { keysOf } from '../../../systems/messages/facts/fact-lines.js';
+import { FactReader } from '../../../systems/messages/facts/translation.js';
 import { ok, type StepResult, warning } from './step.js';
 
 const MANUAL = '`assay docs quorum-protocols`';

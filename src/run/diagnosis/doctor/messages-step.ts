@@ -14,8 +14,8 @@ import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
 import { grpcMessages } from '../../../systems/decoders/grpc-messages.js';
-import type { Doubt } from '../../../systems/raft-messages/doubts.js';
-import { namesInType } from '../../../systems/raft-messages/fields.js';
+import type { Doubt } from '../../../systems/messages/raft/doubts.js';
+import { namesInType } from '../../../systems/messages/raft/fields.js';
 import {
   adapterFieldsOf,
   MESSAGE_KINDS,
@@ -23,9 +23,9 @@ import {
   mappingOf,
   sourceOf,
   withLines,
-} from '../../../systems/raft-messages/mapping.js';
-import { PeerReader } from '../../../systems/raft-messages/peer-reader.js';
-import { Translator } from '../../../systems/raft-messages/translator.js';
+} from '../../../systems/messages/raft/mapping.js';
+import { PeerReader } from '../../../systems/messages/raft/translation.js';
+import { Translator } from '../../../systems/messages/raft/translator.js';
 import { fileOf, isUsersPlugin } from '../../catalogue/plugin-files.js';
 import type { RunPlan } from '../../plan/plan-run.js';
 import { checkFacts, type RecordedTraffic, suggestFacts } from './facts-advice.js';

@@ -8,9 +8,9 @@ import type { Micros } from '../../../core/kernel/units.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../../core/ports/faults.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
-import { FactReader } from '../../../systems/quorum-messages/fact-reader.js';
-import { mappingOf } from '../../../systems/raft-messages/mapping.js';
-import { PeerReader } from '../../../systems/raft-messages/peer-reader.js';
+import { FactReader } from '../../../systems/messages/facts/translation.js';
+import { mappingOf } from '../../../systems/messages/raft/mapping.js';
+import { PeerReader } from '../../../systems/messages/raft/translation.js';
 import type { RunContext } from '../../context/run-context.js';
 
 /** The most that the traces of all Raft groups take in a run's folder. */

@@ -1,6 +1,6 @@
 import { AssayError, type Wires } from 'assay/plugin';
-import { parseMapping, TUTORIAL_MAPPING } from '../../raft-messages/mapping.js';
-import { raftObserver } from '../../raft-messages/observer.js';
+import { parseMapping, TUTORIAL_MAPPING } from '../../messages/raft/mapping.js';
+import { raftObserver } from '../../messages/raft/observer.js';
 import type { Observer } from '../observer.js';
 import type { Options } from '../options.js';
 import { StdoutStepChecker } from './own-steps.js';

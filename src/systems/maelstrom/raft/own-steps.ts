@@ -10,7 +10,7 @@ import {
   raftTraceSpecification,
   type Wires,
 } from 'assay/plugin';
-import { TraceFile } from '../../raft-messages/trace-file.js';
+import { TraceFile } from '../../messages/line-file.js';
 import { isDeeperThan } from '../lines.js';
 import type { Observer } from '../observer.js';
 

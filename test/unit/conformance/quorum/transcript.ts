@@ -2,7 +2,7 @@ import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { PeerConnection, PeerMessages } from '../../../../src/core/contracts/peer-messages.js';
 import { getOrAdd } from '../../../../src/core/kernel/maps.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
-import { FactReader, type FactSettings } from '../../../../src/systems/quorum-messages/fact-reader.js';
+import { FactReader, type FactSettings } from '../../../../src/systems/messages/facts/translation.js';
 
 /** Servers that write JSON lines to each other. By default each message holds its own facts. */
 export class Transcript {

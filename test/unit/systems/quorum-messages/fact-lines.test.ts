@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { namedBody } from '../../../../src/systems/decoders/named.js';
-import { factsOf, typeOf } from '../../../../src/systems/quorum-messages/fact-lines.js';
+import { factsOf, typeOf } from '../../../../src/systems/messages/facts/fact-lines.js';
 import { Transcript } from '../../conformance/quorum/transcript.js';
 
 const view = { view: 3 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { namedBody } from '../../../../src/systems/decoders/named.js';
-import { Translator } from '../../../../src/systems/raft-messages/translator.js';
+import { Translator } from '../../../../src/systems/messages/raft/translator.js';
 
 const ack = { type: 'AppendEntriesResponse', term: 1, success: true, matchIndex: 2 };
 const translate = (value: unknown, ofServers = true) =>

@@ -4,8 +4,8 @@ import { MessagesStep } from '../../../../src/run/diagnosis/doctor/messages-step
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
-import { mappingOf } from '../../../../src/systems/raft-messages/mapping.js';
-import { PeerReader } from '../../../../src/systems/raft-messages/peer-reader.js';
+import { mappingOf } from '../../../../src/systems/messages/raft/mapping.js';
+import { PeerReader } from '../../../../src/systems/messages/raft/translation.js';
 import { sized } from '../../../support/nightly.js';
 import { catalogueOf, REGISTERS } from '../../../support/short-adapters.js';
 import type { Bug } from '../maelstrom/raft/threaded-raft.js';

@@ -1,5 +1,5 @@
 import { type CheckResult, type DecodedMessage, framed, type PartialMessage, type PeerDecoder } from 'assay/plugin';
-import { PeerReader, type ReaderSettings } from '../../../../src/systems/raft-messages/peer-reader.js';
+import { PeerReader, type ReaderSettings } from '../../../../src/systems/messages/raft/translation.js';
 import { DIALECTS } from '../maelstrom/raft/dialects.js';
 import { type Bug, runThreaded } from '../maelstrom/raft/threaded-raft.js';
 import { FIVE, THREE } from '../maelstrom/raft/wire.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Body } from '../../../../src/systems/maelstrom/message.js';
-import { checkedMapping } from '../../../../src/systems/raft-messages/mapping.js';
-import { Translator } from '../../../../src/systems/raft-messages/translator.js';
+import { checkedMapping } from '../../../../src/systems/messages/raft/mapping.js';
+import { Translator } from '../../../../src/systems/messages/raft/translator.js';
 
 /** Translates and delivers the messages in turn. n2 writes those with `in_reply_to`, and n1 all others. */
 function translated(bodies: readonly Body[], mapping: object = {}, ofServers = true) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ConnectionEnd, PeerDecoder } from '../../../../src/core/contracts/peer-messages.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
-import { FactReader } from '../../../../src/systems/quorum-messages/fact-reader.js';
+import { FactReader } from '../../../../src/systems/messages/facts/translation.js';
 import { packetReader } from '../../../../src/systems/zookeeper/packets.js';
 import { peerMessages } from '../../../../src/systems/zookeeper/peer-messages.js';
 

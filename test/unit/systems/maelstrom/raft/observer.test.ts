@@ -5,7 +5,7 @@ import { loadCatalogue } from 'assay';
 import type { CheckResult } from 'assay/plugin';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkTraceFiles } from '../../../../../src/run/recordings/check-trace-files.js';
-import { parseMapping } from '../../../../../src/systems/raft-messages/mapping.js';
+import { parseMapping } from '../../../../../src/systems/messages/raft/mapping.js';
 import { nightly } from '../../../../support/nightly.js';
 import { rowsOf } from '../../../results/properties/rows.js';
 import { brokenRules, Wire } from './wire.js';

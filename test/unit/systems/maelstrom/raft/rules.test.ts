@@ -1,7 +1,7 @@
 import type { PartialStep } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
-import { TUTORIAL_MAPPING } from '../../../../../src/systems/raft-messages/mapping.js';
-import type { RaftContext } from '../../../../../src/systems/raft-messages/observer.js';
+import { TUTORIAL_MAPPING } from '../../../../../src/systems/messages/raft/mapping.js';
+import type { RaftContext } from '../../../../../src/systems/messages/raft/observer.js';
 import { brokenRules, EMPTY, FIVE, THREE, Wire } from './wire.js';
 
 interface Pair {

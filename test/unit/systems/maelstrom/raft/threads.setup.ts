@@ -1,4 +1,4 @@
-import { raftObserver } from '../../../../../src/systems/raft-messages/observer.js';
+import { raftObserver } from '../../../../../src/systems/messages/raft/observer.js';
 import { DIALECTS } from './dialects.js';
 import { runThreaded, type Trial } from './threaded-raft.js';
 import { FIVE, THREE } from './wire.js';

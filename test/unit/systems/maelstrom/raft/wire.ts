@@ -1,7 +1,7 @@
 import type { CheckResult } from 'assay/plugin';
 import type { Body, TrackedMessage } from '../../../../../src/systems/maelstrom/message.js';
 import type { Observer } from '../../../../../src/systems/maelstrom/observer.js';
-import { type RaftContext, raftObserver } from '../../../../../src/systems/raft-messages/observer.js';
+import { type RaftContext, raftObserver } from '../../../../../src/systems/messages/raft/observer.js';
 
 export const THREE = ['n0', 'n1', 'n2'];
 export const FIVE = [...THREE, 'n3', 'n4'];
