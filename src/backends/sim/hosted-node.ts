@@ -3,6 +3,7 @@ import type { Host, HostRequest, Respond } from '../../consensus/node/host.js';
 import { WAL_FILE } from '../../consensus/node/wal.js';
 import type { Protocol } from '../../core/contracts/protocol.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
+import { factsOfRaft } from '../../core/history/raft/facts.js';
 import type { PartialMessage } from '../../core/history/raft/schema.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { TraceStep } from '../../core/history/trace.js';
@@ -187,7 +188,7 @@ export class HostedSimNode extends SimNode {
         const packet = new Message(route, message, onArrival);
         const { gate } = this.world;
         if (!gate) return link.transmit(packet);
-        gate.wire.note(message as PartialMessage);
+        gate.wire.note(factsOfRaft(message as PartialMessage));
         const guarded = gate.guarding(
           link.link,
           () => route.to.alive,

@@ -1,6 +1,7 @@
 import { recoveryMsOf } from '../../checkers/liveness/availability.js';
 import { type Checker, idleChecker } from '../../core/contracts/checker.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
+import { declaredMessages } from '../../core/contracts/quorums.js';
 import type { DecisivePlace } from '../../core/contracts/step-variation.js';
 import type { System } from '../../core/contracts/system.js';
 import { countProperties } from '../../results/properties/count.js';
@@ -325,7 +326,7 @@ export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
     {
       ...system,
       peerMessages: () => undefined,
-      unreadMessages: (options) => system.peerMessages?.(options) ?? system.unreadMessages?.(options),
+      unreadMessages: (options) => declaredMessages(system, options),
       traceCheckers: (context) => system.traceCheckers(context).map(idle),
     },
   ]);

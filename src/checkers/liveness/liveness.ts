@@ -1,5 +1,6 @@
 import { allMarked, type CheckResult, notChecked, notJudged } from '../../core/contracts/checker.js';
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
+import { declaredMessages } from '../../core/contracts/quorums.js';
 import { promiseOf, type System } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
@@ -148,7 +149,7 @@ export class LivenessChecks {
     this.farBehind = trustsStatus
       ? new FarBehindChecker(health, {
           nodes,
-          witnesses: (system.peerMessages?.(systemOptions) ?? system.unreadMessages?.(systemOptions))?.witnesses ?? [],
+          witnesses: declaredMessages(system, systemOptions)?.witnesses ?? [],
           patienceUs: usFromMs(underLoadMs),
           electionUs,
           comparesCommits: () => !isPromised && hasOneLog && !options.status.reportsCounter(),

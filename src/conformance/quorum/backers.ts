@@ -1,5 +1,6 @@
 // Who may have voted. These counts err on the high side, so a quorum that they miss is surely missing.
-import { compareEpochs, type FactMessage } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import { compareEpochs } from '../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { EpochRecord, Instance } from './instance.js';

@@ -1,7 +1,8 @@
 // The rules of a commit: CommitQuorum and Agreement.
-import type { FactMessage, QuorumFacts } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import type { QuorumFacts } from '../../core/contracts/quorum-facts.js';
 import { backersOf } from './backers.js';
-import type { EpochRecord, Instance } from './instance.js';
+import { type EpochRecord, type Instance, latestFirst } from './instance.js';
 import { checkChosenKept } from './leaders.js';
 
 /** @param epoch that of the message */
@@ -49,14 +50,13 @@ function commit(instance: Instance, message: FactMessage, slot: number, value: n
   seen.committedValue ||= offers.some((offer) => offer.value === value);
   // The lines may give a commit's value in another form than a proposal's.
   if (offers.length === 0 && !seen.committedValue) return;
-  const byEpoch = (one: EpochRecord, other: EpochRecord): number => (one.isBefore(other) ? 1 : -1);
-  const candidates = offers.map(({ epoch }) => epoch).sort(byEpoch);
+  const candidates = offers.map(({ epoch }) => epoch).sort(latestFirst);
   const hasQuorum = (each: EpochRecord): boolean =>
     backersOf(instance, each, slot, message).length >= settings.leastQuorum('commit');
   // A new leader does not send the part of a whole log that its followers have.
   const silent = (): EpochRecord[] => [...instance.epochs.values()].filter((each) => !instance.offerOf(each, slot));
   const founded = context.slotless
-    ? [...candidates, ...silent()].sort(byEpoch).find(hasQuorum)
+    ? [...candidates, ...silent()].sort(latestFirst).find(hasQuorum)
     : (candidates.find(hasQuorum) ?? (seen.wholeLogs ? silent().findLast(hasQuorum) : undefined));
   const epoch = founded ?? candidates[0] ?? instance.latest;
   const offer = instance.offerOf(epoch, slot);

@@ -1,5 +1,5 @@
+import type { FactMessage } from '../../core/contracts/message-log.js';
 import type { ProtocolTraits } from '../../core/contracts/protocol-traits.js';
-import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import type { QuorumRule, QuorumWords } from '../../core/contracts/quorum-properties.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';

@@ -1,10 +1,5 @@
-import {
-  compareEpochs,
-  type Epoch,
-  EpochLeaders,
-  type FactMessage,
-  showEpoch,
-} from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import { compareEpochs, type Epoch, EpochLeaders, showEpoch } from '../../core/contracts/quorum-facts.js';
 import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -189,6 +184,10 @@ export class Instance {
     const { words } = this.context.settings;
     return `${words.slot} ${words.showSlot(slot)}`;
   }
+}
+
+export function latestFirst(one: EpochRecord, other: EpochRecord): number {
+  return one.isBefore(other) ? 1 : -1;
 }
 
 /** Equal epochs have the same key. */

@@ -1,4 +1,5 @@
-import type { Epoch, FactMessage, QuorumFacts } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage, LogListener, LogPlace, NodeFacts } from '../../core/contracts/message-log.js';
+import type { Epoch, QuorumFacts } from '../../core/contracts/quorum-facts.js';
 import type { QuorumRule } from '../../core/contracts/quorum-properties.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
@@ -14,17 +15,18 @@ import { noteHeard, noteSaid } from './syncs.js';
 /** So many instances are judged at a time. The oldest then give way. */
 const KEPT_INSTANCES = 10_000;
 
-/** One part of a message, with sure facts. */
-interface Said {
-  readonly instance: Instance;
-  readonly epoch: EpochRecord | undefined;
-  readonly message: FactMessage;
-  readonly facts: QuorumFacts<number>;
-}
+/** Gets a part of a message with sure facts, and all parts. */
+type Phase = (
+  instance: Instance,
+  epoch: EpochRecord | undefined,
+  message: FactMessage,
+  facts: QuorumFacts<number>,
+  parts: readonly FactMessage[],
+) => void;
 
 /** Each phase gets all parts of a message before the next one does, so a fact may rest on any of an earlier phase. */
-const PHASES: readonly ((said: Said, all: readonly Said[]) => void)[] = [
-  ({ instance, epoch, message, facts }) => {
+const PHASES: readonly Phase[] = [
+  (instance, epoch, message, facts) => {
     if (!epoch) return;
     noteSaid(instance, epoch, message);
     if (facts.asked && (facts.fromSlot ?? 0) >= (epoch.request?.facts?.fromSlot ?? 0)) epoch.request = message;
@@ -32,38 +34,52 @@ const PHASES: readonly ((said: Said, all: readonly Said[]) => void)[] = [
       instance.context.slotless ??= message;
     if (facts.led ?? (facts.proposed && showsLeader(instance, epoch, message))) onLed(instance, epoch, message);
   },
-  ({ instance, epoch, message, facts: { proposed } }) => {
+  (instance, epoch, message, { proposed }) => {
     if (epoch && proposed?.slot !== undefined) onProposed(instance, epoch, message, proposed);
   },
-  ({ instance, epoch, message, facts: { accepted } }) => {
+  (instance, epoch, message, { accepted }) => {
     if (epoch && accepted) onAcceptanceSent(instance, epoch, message, accepted);
   },
-  ({ instance, epoch, message, facts: { committed } }) => {
+  (instance, epoch, message, { committed }) => {
     if (committed) onCommitted(instance, epoch, message, committed);
   },
-  ({ instance, epoch, message, facts: { lastPromise, log, entries, promised } }, all) => {
+  (instance, epoch, message, facts, parts) => {
+    const { lastPromise, log, entries, promised } = facts;
     if (lastPromise !== undefined) checkLastPromise(instance, message, lastPromise);
     if (log) checkLog(instance, epoch, message, log);
-    const isBare = promised && !all.some((other) => other.epoch === epoch && other.facts.entries);
-    if (epoch && (entries || isBare)) noteReport(instance, epoch, message, entries);
+    if (epoch && (entries || (promised && !reportsEntries(parts, facts.instance, epoch))))
+      noteReport(instance, epoch, message, entries);
   },
-  ({ instance, epoch, message, facts }) => {
-    if (epoch && facts.promised) onPromiseSent(instance, epoch, message);
+  (instance, epoch, message, { promised }) => {
+    if (epoch && promised) onPromiseSent(instance, epoch, message);
   },
 ];
 
+const AT_ONCE = [PHASES];
+/** The first round only notes the parts' epochs, because every phase must know the latest. */
+const ONE_BY_ONE = [[], ...PHASES.map((phase) => [phase])];
+
+function reportsEntries(parts: readonly FactMessage[], name: QuorumFacts['instance'], { epoch }: EpochRecord): boolean {
+  return parts.some(
+    ({ facts }) =>
+      facts?.entries && !facts.isGuess && facts.instance === name && keyOf(facts.epoch ?? 0) === keyOf(epoch),
+  );
+}
+
 /** A request for promises comes first, and proposals in the order of their slots. */
 function inOrder(parts: readonly FactMessage[]): readonly FactMessage[] {
-  const rankOf = ({ facts }: FactMessage): number =>
-    facts?.asked ? Number.MIN_SAFE_INTEGER : (facts?.proposed?.slot ?? Number.MAX_SAFE_INTEGER);
   return parts.length > 1 ? parts.toSorted((one, other) => rankOf(one) - rankOf(other)) : parts;
+}
+
+function rankOf({ facts }: FactMessage): number {
+  return facts?.asked ? Number.MIN_SAFE_INTEGER : (facts?.proposed?.slot ?? Number.MAX_SAFE_INTEGER);
 }
 
 /**
  * Checks the rules of `spec/quorum/` on the facts of a cluster's messages, which it gets in the order of time. A violation
  * rests only on sure facts. A quorum also counts the possible ones: a leader's own vote, and each unknown message.
  */
-export class QuorumJudge {
+export class QuorumJudge implements LogListener {
   private readonly context: JudgeContext;
   private readonly instances = new Map<QuorumFacts['instance'], Instance>();
   private readonly forgotten = new Set<QuorumFacts['instance']>();
@@ -97,26 +113,26 @@ export class QuorumJudge {
     return [...(this.instances.get(undefined)?.epochs.get(keyOf(epoch))?.promises.get(node)?.keys() ?? [])];
   }
 
-  started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void {
-    appendTo(this.context.startsUs, node, timeUs);
-    if (mayHaveForgotten) this.context.forgotUs.set(node, timeUs);
+  noted(node: NodeId, { started }: NodeFacts, { timeUs = 0 }: LogPlace): void {
+    if (started) appendTo(this.context.startsUs, node, timeUs);
+    if (started?.mayHaveForgotten) this.context.forgotUs.set(node, timeUs);
   }
 
-  /** @param parts the facts of one message. Their order does not count. */
   sent(parts: readonly FactMessage[]): void {
-    const sure: Said[] = [];
-    for (const message of inOrder(parts)) {
-      const { facts } = message;
-      if (!facts || facts.isGuess || this.forgotten.has(facts.instance)) continue;
-      const instance = this.instanceOf(facts);
-      const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
-      sure.push({ instance, epoch, message, facts });
-    }
-    for (const phase of PHASES) for (const said of sure) phase(said, sure);
+    const ordered = inOrder(parts);
+    for (const phases of parts.length > 1 ? ONE_BY_ONE : AT_ONCE)
+      for (const message of ordered) this.judge(message, parts, phases);
   }
 
-  /** @param parts the facts of one message */
-  delivered(timeUs: Micros, parts: readonly FactMessage[]): void {
+  private judge(message: FactMessage, parts: readonly FactMessage[], phases: readonly Phase[]): void {
+    const { facts } = message;
+    if (!facts || facts.isGuess || this.forgotten.has(facts.instance)) return;
+    const instance = this.instanceOf(facts);
+    const epoch = facts.epoch === undefined ? undefined : instance.epochOf(facts.epoch, message.sentUs);
+    for (const phase of phases) phase(instance, epoch, message, facts, parts);
+  }
+
+  delivered(parts: readonly FactMessage[], { timeUs = 0 }: Pick<LogPlace, 'timeUs'>): void {
     const { unknownUs, heardUs, settings } = this.context;
     for (const message of inOrder(parts)) {
       const { facts, from, to } = message;
@@ -145,7 +161,9 @@ export class QuorumJudge {
   }
 
   private instanceOf({ instance: name }: QuorumFacts): Instance {
-    if (this.instances.size >= KEPT_INSTANCES && !this.instances.has(name))
+    const known = this.instances.get(name);
+    if (known) return known;
+    if (this.instances.size >= KEPT_INSTANCES)
       for (const old of [...this.instances.keys()].slice(0, KEPT_INSTANCES / 2)) {
         this.instances.delete(old);
         this.forgotten.add(old);

@@ -1,7 +1,8 @@
 // The rules of a leader: OneLeader, ElectionQuorum, OneValue and ChosenKept.
-import type { FactMessage, Proposal } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import type { Proposal } from '../../core/contracts/quorum-facts.js';
 import { electorsOf, mayKnowChosen } from './backers.js';
-import type { EpochRecord, Instance, Offer, SlotRecord } from './instance.js';
+import { type EpochRecord, type Instance, latestFirst, type Offer, type SlotRecord } from './instance.js';
 import { checkReportsUsed } from './reports.js';
 
 export function onLed(instance: Instance, epoch: EpochRecord, message: FactMessage): void {
@@ -62,9 +63,7 @@ function checkElection(instance: Instance, epoch: EpochRecord, message: FactMess
  * first leader of the next (Viewstamped Replication Revisited §7.1.1).
  */
 function mayHaveEnded(instance: Instance, epochs: readonly EpochRecord[]): boolean {
-  const [{ lastSlot } = {}] = epochs
-    .filter((each) => each.lastSlot !== undefined)
-    .sort((one, other) => (one.isBefore(other) ? 1 : -1));
+  const [{ lastSlot } = {}] = epochs.filter((each) => each.lastSlot !== undefined).sort(latestFirst);
   if (instance.context.slotless) return true;
   return lastSlot !== undefined && (!!instance.slots.get(lastSlot)?.chosen || mayKnowChosen(instance, lastSlot));
 }

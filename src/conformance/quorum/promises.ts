@@ -1,11 +1,6 @@
 // The rule of what a promise forbids: PromiseKept.
-import {
-  compareEpochs,
-  type Epoch,
-  type FactMessage,
-  type Proposal,
-  type Slots,
-} from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import { compareEpochs, type Epoch, type Proposal, type Slots } from '../../core/contracts/quorum-facts.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Acceptances, type EpochRecord, type Instance, upToIn } from './instance.js';
 import { checkAcceptanceSynced, checkPromiseSynced, noteValue } from './syncs.js';

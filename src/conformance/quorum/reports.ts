@@ -1,5 +1,6 @@
 // The rule of what a promise reports: PromiseComplete.
-import { compareEpochs, type FactMessage, type QuorumFacts, showEpoch } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import { compareEpochs, type QuorumFacts, showEpoch } from '../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { electorsOf, mayKnowChosen } from './backers.js';
 import type { JudgeContext } from './context.js';

@@ -1,6 +1,7 @@
 // Finds promises and acceptances that cannot be durable, because their node has completed no sync since the request came.
 // That breaks no rule until a power failure follows.
-import type { FactMessage, Slots } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
+import type { Slots } from '../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { EpochRecord, Instance } from './instance.js';
 

@@ -243,15 +243,9 @@ export function sameMessage(specified: RaftMessage, recorded: RaftMessage): bool
   }
 }
 
-/**
- * Whether two responses agree on where the snapshot piece ended.
- *
- * Also accepts traces of Docker runs of earlier releases, which had a bug. They recorded a piece of 604 characters as
- * "14 characters", which is the length of the text "604 characters".
- */
+/** Whether two responses agree on where the snapshot piece ended. */
 function sameEnd({ answered: own }: InstallSnapshotResponse, { answered }: InstallSnapshotResponse): boolean {
-  if (own === undefined || answered === undefined || own.end === answered.end) return true;
-  return own.end - own.offset === `${answered.end - own.offset} characters`.length;
+  return own === undefined || answered === undefined || own.end === answered.end;
 }
 
 /**

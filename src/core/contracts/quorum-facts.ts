@@ -1,7 +1,6 @@
 // What Paxos, Zab, Viewstamped Replication and Raft have in common. `spec/quorum/` states the rules over these facts.
 import type { NodeId } from '../kernel/ids.js';
 import { getOrAdd } from '../kernel/maps.js';
-import type { Micros } from '../kernel/units.js';
 
 export const QUORUM_PROTOCOLS = ['paxos', 'zab', 'vsr'] as const;
 export type QuorumProtocol = (typeof QUORUM_PROTOCOLS)[number];
@@ -74,23 +73,6 @@ export interface LineContext {
   readonly to: NodeId;
   /** The message that it answers, if the decoder can tell. */
   readonly request: Fields;
-}
-
-/** A message between two nodes, as the judge gets it. */
-export interface FactMessage {
-  /** Its number in the run's file. */
-  readonly id?: number;
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly sentUs: Micros;
-  /** Absent until it has arrived. */
-  deliveredUs?: Micros | undefined;
-  /** In the server's own words. */
-  readonly type: string;
-  /** Absent if the message is unknown. */
-  readonly facts?: QuorumFacts<number> | undefined;
-  /** Assay has counted the proposal's slot along its connection. That is wrong if the server drops or repeats a proposal. */
-  readonly isCounted?: true;
 }
 
 /** Negative if `one` is the earlier epoch. A number is a list of one part, and a missing part is the least. */

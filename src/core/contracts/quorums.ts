@@ -9,7 +9,7 @@ export interface QuorumSizes {
   readonly commit: number;
 }
 
-type GivenQuorums = 'majority' | { readonly [Kind in keyof QuorumSizes]?: QuorumSize | undefined } | undefined;
+export type GivenQuorums = 'majority' | { readonly [Kind in keyof QuorumSizes]?: QuorumSize | undefined } | undefined;
 
 /** The quorums of one cluster. */
 export interface Quorums extends QuorumSizes {
@@ -25,12 +25,20 @@ export interface Quorums extends QuorumSizes {
   servingAmong(members: number): number;
 }
 
+/** The adapter's `peerMessages`, also in a run that does not read them. */
+export function declaredMessages(
+  system: Pick<System, 'peerMessages' | 'unreadMessages'>,
+  options: Record<string, unknown>,
+): PeerMessages | undefined {
+  return system.peerMessages?.(options) ?? system.unreadMessages?.(options);
+}
+
 /**
  * The quorums of a cluster of `nodes`, from all that its adapter declares: `quorums` and `voters` in `peerMessages`, and
  * the `quorum` of `byzantine` and of `steadiness`. Default: majorities.
  */
 export function declaredQuorums(system: System, options: Record<string, unknown>, nodes: number): Quorums {
-  const messages = system.peerMessages?.(options) ?? system.unreadMessages?.(options);
+  const messages = declaredMessages(system, options);
   const mapped = (messages?.mapping ?? {}) as Pick<PeerMessages, 'quorums' | 'voters'>;
   const given = messages?.quorums ?? mapped.quorums;
   const voters = Math.min(nodes, messages?.voters ?? mapped.voters ?? nodes);

@@ -1,10 +1,8 @@
 import type { PartialTraceEvent, TraceHeader } from '../history/raft/schema.js';
 import type { TraceEvent } from '../history/trace.js';
 import type { NodeId } from '../kernel/ids.js';
-import type { Micros } from '../kernel/units.js';
 import type { Checker, CheckResult } from './checker.js';
 import type { MemberChanges } from './member-changes.js';
-import type { FactMessage } from './quorum-facts.js';
 
 /**
  * Checks traces that other implementations recorded: `assay spec trace FILES --spec NAME`. The files are read twice:
@@ -35,10 +33,7 @@ export interface TraceSurvey {
 
 export interface PartialTraceSurvey {
   note(event: PartialTraceEvent): void;
-  /**
-   * Call this once, after the last event. Exception: to check a trace while it is being recorded, call this before the
-   * first event. That needs a header with `network`, and fewer rules then count as fully checked.
-   */
+  /** Call this once, after the last event. */
   finish(file: TraceFileFacts): void;
   /** The nodes that the header lists, or all nodes that the trace names. */
   readonly nodes: readonly NodeId[];
@@ -54,15 +49,6 @@ export interface PartialTraceSurvey {
   partialChecker(nodes: readonly NodeId[]): PartialTraceChecker;
 }
 
-export interface Syncs {
-  /** How many syncs the node of the current event has completed, if that is known. */
-  readonly completedBy: (node: NodeId) => number | undefined;
-  /** When the load began, or infinity before that. */
-  readonly loadUs: (() => Micros) | undefined;
-  /** Gets the votes and acknowledgements whose node has completed no sync since the request came, up to the first of each under load. */
-  onUnsynced(answer: FactMessage): void;
-}
-
 export interface TraceFileFacts {
   readonly header: TraceHeader | undefined;
   /** Whether the nodes may have sent messages of kinds that the trace never records. */
@@ -75,10 +61,6 @@ export interface TraceFileFacts {
   readonly mayForget?: (node: NodeId) => boolean;
   /** How often the node may have restarted by this time of its trace. Undefined, as by default: any number of times. */
   readonly mostRestarts?: (node: NodeId, timeUs: number | undefined) => number | undefined;
-  /** Whether a fault may have made one of the node's writes fail so far. Default: true. */
-  readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
-  /** Only for a trace of the network, while it is being recorded. */
-  readonly syncs?: Syncs | undefined;
   /** Only for the trace of a run in which Assay changed the members. */
   readonly memberChanges?: MemberChanges | undefined;
 }
@@ -90,35 +72,6 @@ export interface PartialTraceChecker {
    * @param kinds what these lines are, in words
    */
   conclude(unread: number, kinds?: string): PartialTraceResult;
-  /** What the checker has judged so far. */
-  evidence?(): TraceEvidence;
-}
-
-/**
- * Why a step in a trace of the network was not judged in full:
- * - `acknowledgements`: a commit needs an answer whose outcome or index is unknown;
- * - `voters`: a commit is legal in only some of the configurations that the leader may have used;
- * - `founder`: its leader's voters are unknown;
- * - `void-term`: its term had two leaders, or one that contradicted itself;
- * - `snapshot`: a follower has entries that only a snapshot which was not seen can have brought;
- * - `forgotten-vote`: a node voted again after it may have lost its disk;
- * - `own-term`: a leader gave its own term to entries that it had inherited, as in Paxos.
- */
-export type Allowance =
-  | 'acknowledgements'
-  | 'voters'
-  | 'founder'
-  | 'void-term'
-  | 'snapshot'
-  | 'forgotten-vote'
-  | 'own-term';
-
-export interface TraceEvidence {
-  /** By rule: how many steps were judged, and how many broke it. */
-  readonly checked: Readonly<Record<string, number>>;
-  readonly broken: Readonly<Record<string, number>>;
-  /** How many steps needed each allowance. */
-  readonly allowed: ReadonlyMap<Allowance, number>;
 }
 
 export interface PartialTraceResult extends CheckResult {

@@ -1,4 +1,4 @@
-import type { PartialMessage } from '../history/raft/schema.js';
+import type { Said } from '../contracts/message-log.js';
 import type { Fault, FaultSupport, Link } from './faults.js';
 import type { StepMessage } from './message-patterns.js';
 
@@ -18,8 +18,8 @@ export const NO_STEERING_REASON =
 
 /** Reads the nodes' messages for the simulator, and learns which of them arrive. */
 export interface RaftWire {
-  /** Takes a message of Raft that a node is writing now. */
-  note(message: PartialMessage, group?: string): void;
+  /** Takes a message that a node is writing now. */
+  note(message: Said): void;
   /** The messages that were noted since the last call, all of which this link now carries. */
   written(link: Link): readonly StepMessage[];
   delivered(link: Link, message: StepMessage): void;

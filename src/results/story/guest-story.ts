@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import type { FactMessage, LogHeader } from '../../core/contracts/message-log.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
-import { type FactMessage, showEpoch } from '../../core/contracts/quorum-facts.js';
+import { showEpoch } from '../../core/contracts/quorum-facts.js';
 import type { RunEvent } from '../../core/history/events.js';
-import type { PartialMessage } from '../../core/history/raft/schema.js';
+import { type RaftMessage, raftFieldsOf } from '../../core/history/raft/facts.js';
 import { kindOfMessage, logLineTemplate } from '../../core/history/signs.js';
 import { machineReachedBy, type TwinLifetime } from '../../core/history/twins.js';
 import { grouped } from '../../core/kernel/count.js';
@@ -60,15 +61,18 @@ export class GuestStory {
     this.messages.add({ timeUs, node: from, kind: kindOfMessage(message), content: message, to: [to] });
   };
 
-  readonly onPeerMessage = (timeUs: Micros, link: Link, message: PartialMessage | FactMessage): void => {
+  readonly onPeerMessage = (message: FactMessage, protocol: LogHeader['protocol']): void => {
+    const { type, sentUs, facts: { epoch } = {} } = message;
     this.hasPeerMessages = true;
-    if ('sentUs' in message) {
-      const { epoch } = message.facts ?? {};
-      this.onSend(timeUs, link, { type: message.type, ...(epoch !== undefined && { epoch: showEpoch(epoch) }) });
-      return;
-    }
+    if (protocol !== 'raft')
+      this.onSend(sentUs, message, { type, ...(epoch !== undefined && { epoch: showEpoch(epoch) }) });
     // The number of a request is Assay's own.
-    if (message.type !== 'Other') this.onSend(timeUs, link, { ...message, rpcNumber: undefined });
+    else if (type !== 'Other')
+      this.onSend(sentUs, message, {
+        ...raftFieldsOf(message as RaftMessage),
+        rpcNumber: undefined,
+        lastEntries: undefined,
+      });
   };
 
   readonly onLogLine = (timeUs: Micros, node: NodeId, line: string): void => {

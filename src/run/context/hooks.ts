@@ -1,6 +1,6 @@
 import type { Cluster, ClusterOutputs, FaultSettings, NodeObservers } from '../../backends/cluster.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
-import type { FactMessage } from '../../core/contracts/quorum-facts.js';
+import type { FactMessage, LogHeader } from '../../core/contracts/message-log.js';
 import type { Answer, ClientContext } from '../../core/contracts/system.js';
 import type { AssertionEvent } from '../../core/history/assertions.js';
 import type {
@@ -13,12 +13,11 @@ import type {
   RunEvent,
 } from '../../core/history/events.js';
 import type { QuiescenceEvent } from '../../core/history/liveness-events.js';
-import type { PartialMessage } from '../../core/history/raft/schema.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Optional } from '../../core/kernel/optional.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Fault, Link } from '../../core/ports/faults.js';
+import type { Fault } from '../../core/ports/faults.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
 /** The moments at which a feature can act, in the order of a run. */
@@ -36,7 +35,7 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   onStatus(status: NodeStatus, node: NodeId): void;
   onNewLeader(): void;
   /** Receives each message that `peerMessages` has read. Only the simulator calls it at the moment of the write. */
-  onPeerMessage(timeUs: Micros, link: Link, message: PartialMessage | FactMessage): void;
+  onPeerMessage(message: FactMessage, protocol: LogHeader['protocol']): void;
   onOutcome(operation: Operation, answer: Answer, invokedUs: Micros): void;
   /** Called before an injection, which is recorded only once it is probed. */
   onFaultBegun(id: number, fault: Fault, timeUs: Micros): void;

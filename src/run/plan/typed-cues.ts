@@ -1,5 +1,5 @@
+import type { FactMessage } from '../../core/contracts/message-log.js';
 import type { PeerMessages } from '../../core/contracts/peer-messages.js';
-import type { FactMessage } from '../../core/contracts/quorum-facts.js';
 import { messageType } from '../../core/history/message-type.js';
 import { RAFT_MESSAGE_TYPES } from '../../core/history/raft/schema.js';
 import { keysOf } from '../../systems/messages/facts/fact-lines.js';

@@ -36,6 +36,7 @@ import { DETERMINISM_CHECK } from '../execution/determinism.js';
 import { REVISION } from '../record/revision.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
 import { type CheckedHistory, noOperationsError } from './checked-history.js';
+import { withoutLostSnapshotSizes } from './lost-snapshot-sizes.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
 import { openStoredRun, type StoredRun } from './stored-run.js';
 
@@ -83,7 +84,7 @@ export async function checkRecordedRun(
       assertions.observe(event);
       yield [event];
     }
-    if (needsTrace && hasTrace) yield* batchesOf(traceFile);
+    if (needsTrace && hasTrace) yield* withoutLostSnapshotSizes(batchesOf(traceFile));
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const judged = await checkEvents(recorded(), judging, budgetMs);

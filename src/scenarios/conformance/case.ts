@@ -1,13 +1,7 @@
-import type { FaultKind, PeerMessages, QuorumRule, ScriptSettings, StepSettings } from 'assay/plugin';
+import type { FaultKind, PeerMessages, QuorumRule, QuorumSizes, ScriptSettings, StepSettings } from 'assay/plugin';
 
 /** One way into a situation, or several. */
 type Ways = string | readonly string[];
-
-/** How many nodes elect a leader, and how many commit an entry. Both count the leader. */
-export interface QuorumSizes {
-  readonly election: number;
-  readonly commit: number;
-}
 
 /** A situation in which one rule of Raft alone stands between the cluster and a violation. */
 export interface CaseDefinition {

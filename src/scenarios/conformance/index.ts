@@ -5,10 +5,11 @@ import {
   majority,
   type PeerMessages,
   parseScripts,
+  type QuorumSizes,
   raftSteps,
   type Steps,
 } from 'assay/plugin';
-import type { CaseDefinition, ConformanceCase, QuorumSizes } from './case.js';
+import type { CaseDefinition, ConformanceCase } from './case.js';
 import { DISK_CASES } from './disks.js';
 import { LATE_CASES } from './late-messages.js';
 import { LEASE_CASES } from './leases.js';

@@ -1,4 +1,5 @@
-import { type CaseDefinition, COMMITTED, isRefused, type QuorumSizes, serves, some, UNANNOUNCED } from './case.js';
+import type { QuorumSizes } from 'assay/plugin';
+import { type CaseDefinition, COMMITTED, isRefused, serves, some, UNANNOUNCED } from './case.js';
 
 const SAME_LOGS = ['LogMatching', 'StateMachineSafety'] as const;
 

@@ -1,19 +1,9 @@
-import {
-  type CheckResult,
-  flag,
-  type Micros,
-  type NodeId,
-  type PartialStep,
-  type Program,
-  type ProgramNode,
-  z,
-} from 'assay/plugin';
+import { type CheckResult, flag, type Micros, type NodeId, type Program, type ProgramNode, z } from 'assay/plugin';
 import type { RequestResult } from '../maelstrom/dialect.js';
 import { MaelstromExchange, type Question } from '../maelstrom/exchange.js';
-import type { TrackedMessage } from '../maelstrom/message.js';
 import { optionsSchema } from '../maelstrom/options.js';
 import type { NameMapping } from '../messages/raft/mapping.js';
-import { raftObserver } from '../messages/raft/observer.js';
+import { type RaftContext, raftObserver } from '../messages/raft/observer.js';
 
 /** The nodes' messages use the names from Maelstrom's tutorial. */
 const MAPPING: NameMapping = { entry: { command: ['command'] }, firstIndex: 1, quorums: 'majority' };
@@ -63,7 +53,7 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
         // The library's own transport bypasses the exchange. The adapter's `peerMessages` reads it.
         if (Object(options).transport === 'tcp') return new LibraryExchange(wires, speech, []);
         const { nodes, workload, mayHaveFailedWrite, votersAt, raftWire } = wires;
-        const [save, implied] = [wires.save.bind(wires), impliedSteps(nodes)];
+        const [save, implied] = [wires.save.bind(wires), impliedFacts(nodes)];
         const judge = raftObserver({
           nodes,
           workload,
@@ -121,25 +111,25 @@ interface OnDisk {
   readonly durable_index?: number;
 }
 
-/** Derives the steps that the check of Raft's messages needs, but that Raft's own fields do not show. */
-function impliedSteps(nodes: readonly NodeId[]): (message: TrackedMessage) => PartialStep[] {
+/** Derives what the check of Raft's messages needs, but Raft's own fields do not show. */
+function impliedFacts(nodes: readonly NodeId[]): NonNullable<RaftContext['implied']> {
   const ids = new Map<NodeId, unknown>();
   const neverRemoved = new Set<unknown>(nodes);
   const synced = new Map<NodeId, OnDisk>();
   return ({ src, body }) => {
     if ((body.change === 'remove' || body.change === 'demote') && neverRemoved.delete(body.node_id))
-      return [{ name: 'State', voters: [nodes.filter((node) => neverRemoved.has(node))] }];
-    const { durable_term: term, durable_vote: votedFor = null, durable_index: lastIndex } = body as OnDisk;
+      return { voters: nodes.filter((node) => neverRemoved.has(node)) };
+    const { durable_term: epoch, durable_vote: votedFor = null, durable_index: upTo } = body as OnDisk;
     if (body.type === 'append_entries') {
       const before = synced.get(src);
       synced.set(src, body as OnDisk);
-      const isKnown = before?.durable_term === term && before?.durable_index === lastIndex;
-      return isKnown ? [] : [{ name: 'Durable', term, lastIndex }];
+      const isKnown = before?.durable_term === epoch && before?.durable_index === upTo;
+      return isKnown ? undefined : { synced: { epoch, upTo } };
     }
-    if (body.type !== 'init_ok') return [];
-    if (ids.has(src) && ids.get(src) === body.joined) return [{ name: 'State', term, votedFor, lastIndex }];
+    if (body.type !== 'init_ok') return undefined;
+    if (ids.has(src) && ids.get(src) === body.joined) return { recovered: { epoch, votedFor, upTo } };
     ids.set(src, body.joined);
     // All founding members start with the same first entry, which lists them.
-    return [{ name: 'InitState', ...(body.joined ? { joinedIndex: 0 } : { snapshotIndex: 1, snapshotTerm: 1 }) }];
+    return { started: body.joined ? { mayHaveForgotten: true } : { holds: { slot: 1, epoch: 1 } } };
   };
 }

@@ -1,4 +1,5 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
+import type { FactMessage } from '../../core/contracts/message-log.js';
 import type {
   ConnectionEnd,
   ConnectionReader,
@@ -7,6 +8,7 @@ import type {
   PeerDecoder,
   PeerTraffic,
 } from '../../core/contracts/peer-messages.js';
+import type { Wires } from '../../core/contracts/program.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -27,6 +29,35 @@ export interface ConnectionSettings {
   mayHaveForgotten(node: NodeId, timeUs: Micros): boolean;
   /** Whether a fault may have spoilt what a node reads from its disk, and so what it sends. Default: no. */
   readonly mayHaveSpoiltBytes?: (() => boolean) | undefined;
+}
+
+/** What a run tells any translation, and what it wants to hear. */
+export interface TranslationSettings extends Pick<Wires, 'votersAt' | 'raftWire'> {
+  readonly nodes: readonly NodeId[];
+  /** Absent if the log is not saved. */
+  readonly save?: Wires['save'] | undefined;
+  /** Whether the nodes are meant to keep their state in a restart. */
+  readonly durable?: boolean;
+  /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
+  readonly syncsOf?: ((node: NodeId) => number) | undefined;
+  /** When the load began, or infinity before that. Default: with the run. */
+  readonly loadUs?: (() => Micros) | undefined;
+  readonly onMessage?: ((message: FactMessage) => void) | undefined;
+}
+
+/** Turns decoded messages into facts, and writes them to a log that a judge follows. */
+export interface Translation<Sent> {
+  /** Why the connections that were skipped are most likely the protocol's own. */
+  readonly whyUnread: string | undefined;
+  started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void;
+  /** @param size about how many bytes it took @throws UnreadableTraffic */
+  sent(timeUs: Micros, exchange: Exchange, traffic: WrittenBytes, open: OpenConnection<unknown>, size: number): Sent;
+  delivered(timeUs: Micros, sent: Sent): void;
+  /** Whether a connection that the decoder cannot read, and that has had no message of the protocol, may be skipped. */
+  isForeign(opening: string, why: string): boolean;
+  /** Takes bytes that are not read: those of another port, or of a `foreign` connection. @throws UnreadableTraffic */
+  skipped(timeUs: Micros, link: Link, traffic: WrittenBytes, foreign?: string): void;
+  conclude(unread: Unread | undefined): CheckResult;
 }
 
 /** Why not all traffic was read. */
@@ -55,8 +86,6 @@ class Outgoing<Sent> {
   readonly inFlight: { readonly after: number; readonly sent: Sent }[] = [];
   /** The unanswered requests, by their `asks`. */
   readonly requests = new Map<number | string, Exchange>();
-  /** A message that the reader wants to have at hand for later ones. */
-  last: Sent | undefined;
 
   constructor(readonly link: Link) {}
 }
@@ -81,43 +110,35 @@ export class UnreadableTraffic extends Error {
   }
 }
 
-/** Turns the traffic between unchanged servers into messages, and tells when each arrives. A subclass judges them. */
-export abstract class ConnectionFollower<Sent> {
-  protected bytes = 0;
+/** Turns the traffic between unchanged servers into messages, and tells a translation when each is sent and arrives. */
+export class PeerReader<Sent> {
+  private bytes = 0;
   private readonly connections = new WeakMap<PeerConnection, OpenConnection<Sent>>();
   private messages = 0;
   /** Nothing is checked after it, because any missed message could explain what follows. */
   private gap: Unread | undefined;
 
-  constructor(protected readonly given: ConnectionSettings) {}
+  constructor(
+    private readonly given: ConnectionSettings,
+    private readonly translation: Translation<Sent>,
+  ) {}
 
-  /** @throws Error if the checker itself has failed */
-  abstract conclude(): CheckResult;
-  protected abstract started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void;
-  /** @param size about how many bytes it took @throws UnreadableTraffic */
-  protected abstract sent(
-    timeUs: Micros,
-    exchange: Exchange,
-    traffic: WrittenBytes,
-    open: OpenConnection<Sent>,
-    size: number,
-  ): Sent;
-  protected abstract delivered(timeUs: Micros, sent: Sent): void;
-  /** Whether a connection that the decoder cannot read, and that has had no message of the protocol, may be skipped. */
-  protected abstract isForeign(opening: string, why: string): boolean;
-  /** Takes bytes that are not read: those of another port, or of a `foreign` connection. @throws UnreadableTraffic */
-  protected abstract skipped(timeUs: Micros, link: Link, traffic: WrittenBytes, foreign?: string): void;
+  /** @throws Error if the judge itself has failed */
+  conclude(): CheckResult {
+    const check = this.translation.conclude(this.whyUnread(this.translation.whyUnread));
+    return { ...check, facts: { ...check.facts, 'bytes between servers': this.bytes } };
+  }
 
   observe(timeUs: Micros, traffic: PeerTraffic): void {
     if (this.gap !== undefined) return;
     if (traffic.kind === 'lost') this.stop(timeUs, traffic.reason);
     else if (traffic.kind === 'started')
-      this.started(timeUs, traffic.node, this.given.mayHaveForgotten(traffic.node, timeUs));
+      this.translation.started(timeUs, traffic.node, this.given.mayHaveForgotten(traffic.node, timeUs));
     else if (traffic.kind === 'delivered') {
       const inFlight = this.connections.get(traffic.connection)?.[traffic.writer].inFlight ?? [];
       for (let first = inFlight[0]; first && first.after < traffic.bytes; first = inFlight[0]) {
         inFlight.shift();
-        this.delivered(timeUs, first.sent);
+        this.translation.delivered(timeUs, first.sent);
       }
     } else {
       try {
@@ -139,7 +160,7 @@ export abstract class ConnectionFollower<Sent> {
   }
 
   /** @param ofForeign why the foreign connections are most likely the protocol's own */
-  protected whyUnread(ofForeign?: string): Unread | undefined {
+  private whyUnread(ofForeign?: string): Unread | undefined {
     const { nodes, ports } = this.given;
     if (this.gap !== undefined) return this.gap;
     if (nodes.length === 1) return { why: 'a single node sends no messages', isByAssay: true };
@@ -157,10 +178,11 @@ export abstract class ConnectionFollower<Sent> {
     const own = open[writer];
     const other = writer === 'opener' ? open.listener : open.opener;
     const { link, bytes: after } = own;
-    if (ports.length > 0 && !ports.includes(connection.port)) return void this.skipped(timeUs, link, traffic);
+    if (ports.length > 0 && !ports.includes(connection.port))
+      return void this.translation.skipped(timeUs, link, traffic);
     this.bytes += bytes.length;
     own.bytes += bytes.length;
-    if (open.foreign !== undefined) return void this.skipped(timeUs, link, traffic, open.foreign);
+    if (open.foreign !== undefined) return void this.translation.skipped(timeUs, link, traffic, open.foreign);
     if (open.opening.length < OPENING_BYTES)
       open.opening += bytes.toString('latin1', 0, OPENING_BYTES - open.opening.length);
     let messages: readonly DecodedMessage[];
@@ -170,10 +192,10 @@ export abstract class ConnectionFollower<Sent> {
       messages = open.read(bytes, writer);
     } catch (error) {
       const why = messageOf(error).slice(0, 200).replace(/\.$/, '');
-      if (open.isOfProtocol || !this.isForeign(openingOf(connection, open), described(connection, why)))
+      if (open.isOfProtocol || !this.translation.isForeign(openingOf(connection, open), described(connection, why)))
         throw new UnreadableTraffic(why);
       open.foreign = described(connection, why);
-      return void this.skipped(timeUs, link, { ...traffic, bytes: Buffer.alloc(0) }, open.foreign);
+      return void this.translation.skipped(timeUs, link, { ...traffic, bytes: Buffer.alloc(0) }, open.foreign);
     }
     if (!Array.isArray(messages as unknown)) throw new UnreadableTraffic('the decoder returned no list of messages');
     for (const decoded of messages) {
@@ -184,7 +206,10 @@ export abstract class ConnectionFollower<Sent> {
       if (asks !== undefined && own.requests.set(asks, { decoded, number }).size > MOST_REQUESTS)
         own.requests.delete(own.requests.keys().next().value as number | string);
       const size = (own.bytes - own.readBytes) / messages.length;
-      own.inFlight.push({ after, sent: this.sent(timeUs, { decoded, number, request }, traffic, open, size) });
+      own.inFlight.push({
+        after,
+        sent: this.translation.sent(timeUs, { decoded, number, request }, traffic, open, size),
+      });
     }
     if (messages.length > 0) own.readBytes = own.bytes;
   }

@@ -1,8 +1,8 @@
-import { AssayError, type Micros, type NodeId, type TraceHeader } from 'assay/plugin';
+import { AssayError, type Micros, type NodeId } from 'assay/plugin';
 import type { KnownVoters, VoterChange } from '../../core/contracts/member-changes.js';
-import { type QuorumSizes, quorumSizes, wholeNodes } from '../../core/contracts/quorums.js';
+import type { QuorumTable } from '../../core/contracts/message-log.js';
+import { type GivenQuorums, type QuorumSizes, quorumSizes, wholeNodes } from '../../core/contracts/quorums.js';
 import type { PossibleVoters } from '../../core/history/raft/schema.js';
-import type { NameMapping } from './raft/mapping.js';
 
 /** A leader may use its former configuration for this long after it has announced the commit of the change. */
 const APPLY_US = 500_000;
@@ -23,7 +23,7 @@ interface Leader {
   told?: string;
 }
 
-/** Which nodes of one Raft group may count towards a commit. */
+/** Which nodes of one group may count towards a commit. */
 export class Voters {
   /** Whether some nodes may be outside the group: it is one of several, or its founder adds the members one by one. */
   mayBeFewer: 'one of several' | 'founded' | undefined;
@@ -144,11 +144,7 @@ function after(
  *
  * @throws AssayError `bad-option` if an election and a commit need not share a node
  */
-export function quorumTable(
-  given: NameMapping['quorums'],
-  all: number,
-  declaredVoters = all,
-): NonNullable<TraceHeader['network']>['quorums'] {
+export function quorumTable(given: GivenQuorums, all: number, declaredVoters = all): QuorumTable | undefined {
   if (given === undefined) return undefined;
   const nodes = Math.min(all, declaredVoters);
   // A number holds for the whole cluster. With fewer voters, the server may well use less.

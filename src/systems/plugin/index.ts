@@ -43,6 +43,7 @@ export type { JudgedProperty, Property } from '../../core/contracts/property.js'
 export type * from '../../core/contracts/protocol.js';
 export type { Epoch, FactLines, QuorumFacts } from '../../core/contracts/quorum-facts.js';
 export type { QuorumRule } from '../../core/contracts/quorum-properties.js';
+export type { QuorumSizes } from '../../core/contracts/quorums.js';
 export {
   BY_LOT,
   faultsOfScript,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { factsOfRaft } from '../../../src/core/history/raft/facts.js';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
 
@@ -61,9 +62,20 @@ it("the story of a server's false claim has that message, and who had confirmed 
   const story = new GuestStory();
   const link = { from: 'n1', to: 'n2' };
   story.onSend(500, link, { type: 'bytes from 8', bytes: new Uint8Array([8]) });
-  story.onPeerMessage(500, link, { type: 'RequestVote', term: 1, rpcNumber: 1 });
+  story.onPeerMessage(
+    { id: 1, ...link, sentUs: 500, ...factsOfRaft({ type: 'RequestVote', term: 1, rpcNumber: 1 }) },
+    'raft',
+  );
   for (let commit = 1; commit <= 30; commit++)
-    story.onPeerMessage(1000 * commit, link, { type: 'AppendEntries', term: 1, leaderCommit: commit });
+    story.onPeerMessage(
+      {
+        id: 1,
+        ...link,
+        sentUs: 1000 * commit,
+        ...factsOfRaft({ type: 'AppendEntries', term: 1, leaderCommit: commit }),
+      },
+      'raft',
+    );
   const evidence = 'n1 had received acknowledgements for index 20 from n2.';
   const sentences = [evidence, 'According to the specification, n1 was expected to wait.'];
   const anomaly = { kind: 'r', title: 'n1 committed index 20', story: sentences, operations: [], nodes: ['n1'] };
@@ -83,8 +95,8 @@ it('a story tells a message with facts by its type and epoch', () => {
   const story = new GuestStory();
   const link = { from: 'n1', to: 'n2' };
   const facts = { epoch: 7, proposed: { slot: 3, values: [5] } };
-  story.onPeerMessage(1000, link, { id: 1, ...link, sentUs: 1000, type: 'Accept', facts });
-  story.onPeerMessage(2000, link, { id: 2, ...link, sentUs: 2000, type: 'Ping' });
+  story.onPeerMessage({ id: 1, ...link, sentUs: 1000, type: 'Accept', facts }, 'paxos');
+  story.onPeerMessage({ id: 2, ...link, sentUs: 2000, type: 'Ping' }, 'paxos');
   const events = story.tell({
     kind: 'panic',
     title: '',

@@ -1,29 +1,29 @@
 import { includes, describeRange as rangeInWords } from '../../raft/partial/range.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../../raft/partial/rules.js';
+import { describeEntry, type RaftContext, reportFinding, type SeenMessage } from './context.js';
 import type { LeaderLog } from './leader-logs.js';
-import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './context.js';
 
 /** A leader's commits are compared with those of this many earlier leaders, and as many later ones. */
 const NEAREST = 5;
 
-type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
-
 /**
  * Checks LogMatching: all entries with the same index and term must have the same command. Returns whether that holds
- * for `entries`.
+ * for those that the message lists.
  */
-export function checkLogMatching(seen: SeenMessage, leader: LeaderLog, first: number, entries: Entries): boolean {
-  const { context, node } = seen;
+export function checkLogMatching(seen: SeenMessage, leader: LeaderLog): boolean {
+  const { context, node, facts } = seen;
   const { shared, findings } = context;
-  if (!Number.isInteger(first)) return true;
-  for (let from = 0, to = 0; from < entries.length; from = to) {
-    const term = entries[from]?.term;
-    while (to < entries.length && entries[to]?.term === term) to++;
+  const { proposed: { slot: first, values = [] } = {}, epochs = [] } = facts;
+  if (first === undefined) return true;
+  const compared = (): number => shared.judge.evidence.get('OneValue') ?? 0;
+  for (let from = 0, to = 0; from < epochs.length; from = to) {
+    const term = epochs[from];
+    while (to < epochs.length && epochs[to] === term) to++;
     if (term === undefined) continue;
-    const values = entries.slice(from, to).map(({ digest }) => digest ?? Number.NaN);
-    const before = shared.timesChecked('OneValue');
-    const broken = shared.sent(seen, { epoch: term, led: false, proposed: { slot: first + from, values } });
-    findings.checked(PARTIAL_RULES.logMatching, shared.timesChecked('OneValue') - before);
+    const before = compared();
+    const proposed = { slot: first + from, values: values.slice(from, to) };
+    const broken = shared.sent(seen, { epoch: term, led: false, proposed });
+    findings.checked(PARTIAL_RULES.logMatching, compared() - before);
     const { slot: index, messages: [known] = [] } = broken.find(({ rule }) => rule === 'OneValue') ?? {};
     if (index === undefined) continue;
     if (leader.differs) return false;
@@ -36,7 +36,7 @@ export function checkLogMatching(seen: SeenMessage, leader: LeaderLog, first: nu
       rule: isOwn ? LEADER_APPEND_ONLY : PARTIAL_RULES.logMatching,
       evidence: [`${known?.from} has sent a command with the digest ${shared.judge.valueAt(term, index)} at ${entry}.`],
       allowed: 'to send that same command, because an index and a term identify one entry',
-      did: `sent another command at ${entry}, with the digest ${entries[index - first]?.digest}, as leader of term ${leader.term}`,
+      did: `sent another command at ${entry}, with the digest ${values[index - first]}, as leader of term ${leader.term}`,
     });
     return false;
   }
@@ -104,7 +104,7 @@ export function checkLaterLeaders(seen: SeenMessage, leader: LeaderLog): void {
  * once.
  */
 function lacks(
-  { logs, findings }: NetworkContext,
+  { logs, findings }: RaftContext,
   later: LeaderLog,
   earlier: LeaderLog,
 ): { entry: string; evidence: string[] } | undefined {

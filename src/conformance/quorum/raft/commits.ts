@@ -3,18 +3,18 @@ import type { Finding } from '../../raft/partial/findings.js';
 import { includes } from '../../raft/partial/range.js';
 import { COMMIT_BY_HALF, COMMIT_QUORUM, PARTIAL_RULES } from '../../raft/partial/rules.js';
 import { checkLaterLeaders, checkOtherCommits } from './agreement.js';
+import { type RaftContext, reportFinding, type SeenMessage } from './context.js';
 import { reportsEcho } from './echoes.js';
 import type { LeaderLog } from './leader-logs.js';
-import { leastCommitQuorum, quorumOf, supportOf } from './quorums.js';
-import { type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './context.js';
+import { leastCommitQuorum, supportOf } from './quorums.js';
 
 /** The last index that was delivered to any node in this term. */
-function delivered({ nodes }: NetworkContext, term: number): number {
+function delivered({ nodes }: RaftContext, term: number): number {
   return Math.max(...[...nodes.values()].map(({ offered }) => offered.get(term)?.end ?? 0));
 }
 
 /** The highest index that a majority may have acknowledged to the leader. The leader counts towards the majority. */
-function onMajority(context: NetworkContext, { acknowledged, leader, term }: LeaderLog): number {
+function onMajority(context: RaftContext, { acknowledged, leader, term }: LeaderLog): number {
   // It may have committed alone. Later leaders can know only of what was delivered.
   if (context.nodes.get(leader)?.isUnsureIn(term)) return delivered(context, term);
   const indexes = [Number.POSITIVE_INFINITY, ...acknowledged.values()];
@@ -25,7 +25,7 @@ function onMajority(context: NetworkContext, { acknowledged, leader, term }: Lea
  * The highest index that the leader may have committed by counting acknowledgements. That is allowed only for an entry
  * of its own term (§5.4.2).
  */
-function counted(context: NetworkContext, leader: LeaderLog): number {
+function counted(context: RaftContext, leader: LeaderLog): number {
   const index = onMajority(context, leader);
   return leader.isVoid || includes(leader.log.termAt(index, leader.term), leader.term) ? index : 0;
 }
@@ -34,7 +34,7 @@ function counted(context: NetworkContext, leader: LeaderLog): number {
  * The highest index that may have been committed before `term`. Also counts acknowledgements, because a leader may stop
  * before it has sent its latest commit index.
  */
-export function committedBefore(context: NetworkContext, term: number): number {
+export function committedBefore(context: RaftContext, term: number): number {
   const most = (leader: LeaderLog) =>
     leader.isVoid ? Number.POSITIVE_INFINITY : Math.max(leader.commitIndex, counted(context, leader));
   return context.logs
@@ -43,9 +43,9 @@ export function committedBefore(context: NetworkContext, term: number): number {
 }
 
 /** Handles the commit index that a leader sends. */
-export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, message: MessageOf<'AppendEntries'>): void {
-  const { context, node, event } = seen;
-  const { leaderCommit: index = 0, prevLogIndex = 0 } = message;
+export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog): void {
+  const { context, node, event, facts } = seen;
+  const [index = 0, prevLogIndex = 0] = [facts.committed?.upTo, facts.holds?.slot];
   if (index > leader.commitIndex) {
     leader.commitIndex = index;
     context.findings.checked(PARTIAL_RULES.advanceCommitIndex);
@@ -61,16 +61,16 @@ export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, message: 
   if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
   leader.committed = { entry, line: event.line };
   checkLaterLeaders(seen, leader);
-  if (context.observations.network?.namesProperties) checkOtherCommits(seen, leader);
+  if (context.settings.namesProperties) checkOtherCommits(seen, leader);
 }
 
 /**
  * Finds a new commit index that ends on an earlier term's entry, although acknowledgements of a later entry had arrived.
- * It did no harm, but suggests that the leader counts copies of such entries. So only a trace with warnings reports it.
+ * It did no harm, but suggests that the leader counts copies of such entries. So it is reported only as a warning.
  */
 function oldCommit({ context, node }: SeenMessage, { log, term, commitIndex }: LeaderLog): Finding | undefined {
   const { to } = log.termAt(commitIndex, term);
-  const { namesProperties, isStrict } = context.observations.network ?? {};
+  const { namesProperties, isStrict } = context.settings;
   if (!namesProperties || isStrict || to === 0 || to >= term || node.isUnsureIn(term)) return undefined;
   if (commitIndex <= committedBefore(context, term)) return undefined;
   return {
@@ -87,12 +87,12 @@ function oldCommit({ context, node }: SeenMessage, { log, term, commitIndex }: L
  */
 function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): Finding | undefined {
   const { context, node } = seen;
-  const { findings, observations, logs } = context;
+  const { findings, settings, logs } = context;
   const { term } = leader;
   const terms = leader.log.termAt(index, term);
   if (terms.to === 0 || index <= context.snapshotIndex) return undefined;
-  if (node.isUnsureIn(term)) return void findings.allow('founder');
-  const namesQuorum = observations.network?.namesProperties === true;
+  if (node.isUnsureIn(term)) return void context.allow('founder');
+  const namesQuorum = settings.namesProperties === true;
   const isOwn = namesQuorum && terms.from === term;
   const support = supportOf(context, leader, index);
   const isCounted = !('copies' in support);
@@ -101,7 +101,7 @@ function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): F
       index <= earlier.commitIndex || supportOf(context, earlier, index).is === 'certain';
     if (!namesQuorum) return undefined;
     if (support.is === 'certain' || (!isOwn && logs.before(term).some(vouches))) findings.checked(COMMIT_QUORUM);
-    else findings.allow('copies' in support ? 'acknowledgements' : support.is);
+    else context.allow('copies' in support ? 'acknowledgements' : support.is);
     return undefined;
   }
   if (namesQuorum) findings.checked(COMMIT_QUORUM);
@@ -124,7 +124,7 @@ function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): F
   const mayHave = [...context.nodes.values()].filter(
     (each) => each === node || each.mayHave({ index, term: terms.from }),
   );
-  const least = Math.min(context.quorums.commit, leastCommitQuorum(observations.network, support.voters));
+  const least = Math.min(context.quorums.commit, leastCommitQuorum(context, support.voters));
   const isOnMinority = isOwn || (terms.from === terms.to && mayHave.length < least);
   const rule = namesQuorum && isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex;
   if (support.is === 'half') {
@@ -141,7 +141,7 @@ function unfoundedCommit(seen: SeenMessage, leader: LeaderLog, index: number): F
       `In term ${term}, ${node.id} had received acknowledgements for index ${index} from ${enumerated(holders) || 'nobody'}.`,
       ...(others.length > 0 ? [`At that time, ${enumerated(others)} had no vote.`] : []),
     ],
-    allowed: `to commit only what ${quorumOf(observations.network, 'commit', support.voters)} ${nodes} had acknowledged in its term`,
+    allowed: `to commit only what ${context.quorumOf('commit', support.voters)} ${nodes} had acknowledged in its term`,
     did: `${did}, which at most ${support.copies} of ${support.voters} ${nodes} had acknowledged`,
   };
 }

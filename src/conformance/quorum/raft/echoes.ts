@@ -1,7 +1,7 @@
 import type { Finding } from '../../raft/partial/findings.js';
 import { PARTIAL_RULES } from '../../raft/partial/rules.js';
-import type { LeaderLog } from './leader-logs.js';
 import { reportFinding, type SeenMessage } from './context.js';
+import type { LeaderLog } from './leader-logs.js';
 
 /**
  * Reports an echo: a deposed leader sends, under its old term, data that it received from a later leader. This counts

@@ -1,42 +1,39 @@
+import { lastSlotIn, outcomeOf, type RaftFacts } from '../../../core/history/raft/facts.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { KnownEntry } from '../../raft/partial/known-log.js';
 import { includes } from '../../raft/partial/range.js';
-import { lastIndexOf } from '../../raft/partial/replication.js';
 import { PARTIAL_RULES } from '../../raft/partial/rules.js';
 import { committedBefore } from './commits.js';
-import type { LeaderLog } from './leader-logs.js';
 import {
   checkCurrentTerm,
   describeEntry,
   describeHeldEntry,
-  type MessageOf,
+  entryHeldBy,
   reportFinding,
   type SeenMessage,
 } from './context.js';
+import type { LeaderLog } from './leader-logs.js';
 import type { FirstDelivery, WatchedNode } from './watched-node.js';
 
 /** So many of the last entries of a request are checked for a sync before their acknowledgement. */
 const MOST_NEW_ENTRIES = 1024;
-
-type Request = MessageOf<'AppendEntries'>;
-type Answer = MessageOf<'AppendEntriesResponse'>;
 
 function offeredIn(node: WatchedNode, term: number): { end: number; commit: number } {
   return getOrAdd(node.offered, term, () => ({ end: 0, commit: 0 }));
 }
 
 /** Handles a delivered AppendEntries: records that the node may have its entries from now on. */
-export function onEntriesDelivered(seen: SeenMessage, request: Request): void {
-  const { context, node, event } = seen;
-  const { term, prevLogIndex, leaderCommit = 0 } = request;
-  node.noteReceipt(request.rpcNumber, request, event.line);
-  const isEmpty = (request.entryCount ?? request.entries?.length) === 0;
-  const end = lastIndexOf(request) ?? (isEmpty ? 0 : Number.POSITIVE_INFINITY);
+export function onEntriesDelivered(seen: SeenMessage): void {
+  const { context, node, event, message, facts } = seen;
+  const [term, prevLogIndex, leaderCommit = 0] = [facts.epoch, facts.holds?.slot, facts.committed?.upTo];
+  node.noteReceipt(message, event.line);
+  const isEmpty = facts.carries === 0;
+  const end = lastSlotIn(facts) ?? (isEmpty ? 0 : Number.POSITIVE_INFINITY);
   const offered = offeredIn(node, term);
   offered.end = Math.max(offered.end, end);
   offered.commit = Math.max(offered.commit, leaderCommit);
   if (isEmpty) return;
-  if (context.shared.syncs && prevLogIndex !== undefined && Number.isSafeInteger(end + 1)) {
+  if (context.settings.syncsOf && prevLogIndex !== undefined && Number.isSafeInteger(end + 1)) {
     const values = Array<number>(Math.min(end - prevLogIndex, MOST_NEW_ENTRIES)).fill(Number.NaN);
     context.shared.delivered(seen, { epoch: term, proposed: { slot: end + 1 - values.length, values } });
   }
@@ -61,8 +58,7 @@ export function onEntriesDelivered(seen: SeenMessage, request: Request): void {
  * @param end the last index that the message can cover, if that is known
  */
 export function onUnknownDelivered(
-  { context, node, peer }: SeenMessage,
-  term: number,
+  { context, node, peer, facts: { epoch: term } }: SeenMessage,
   end = Number.POSITIVE_INFINITY,
 ): void {
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
@@ -75,57 +71,51 @@ export function onUnknownDelivered(
 /**
  * Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term.
  *
- * @param answer absent if the message is not known to be an answer to entries
+ * @param isSure whether the message is known to accept entries
  */
 export function onAckDelivered(
-  { context, node, peer }: SeenMessage,
-  term: number,
+  { context, node, peer, message, facts: { epoch: term } }: SeenMessage,
   matchIndex?: number,
-  answer?: Answer,
+  isSure = false,
 ): void {
   const leader = context.logs.of(term);
   if (leader?.leader !== node.id || node.shown.term > term) return;
   const follower = context.nodes.get(peer);
   const index = matchIndex ?? follower?.offered.get(term)?.end ?? 0;
   leader.acknowledged.set(peer, Math.max(leader.acknowledged.get(peer) ?? 0, index));
-  if (answer?.success !== true) return;
-  const request = matchIndex === undefined ? follower?.receiptOf(answer.rpcNumber)?.message : undefined;
-  const certain = matchIndex ?? (request?.type === 'AppendEntries' ? lastIndexOf(request) : undefined) ?? 0;
+  if (!isSure) return;
+  const certain = matchIndex ?? lastSlotIn(follower?.receiptOf(message)?.message.facts ?? {}) ?? 0;
   leader.confirmed.set(peer, Math.max(leader.confirmed.get(peer) ?? 0, certain));
 }
 
-export function checkAnswerToLeader(seen: SeenMessage, answer: Answer): void {
-  const { context, node, peer, event } = seen;
-  const { term, success } = answer;
-  const receipt = node.receiptOf(answer.rpcNumber);
+export function checkAnswerToLeader(seen: SeenMessage): void {
+  const { context, node, peer, event, message, facts } = seen;
+  const { epoch: term, accepted } = facts;
+  const success = outcomeOf(facts);
+  const receipt = node.receiptOf(message);
   node.shows(term, event.line, { promises: success === true });
-  if (success && answer.matchIndex)
-    context.shared.answered(seen, { epoch: term, accepted: { upTo: answer.matchIndex } });
-  if (success === true && !checkCurrentTerm(seen, receipt, term, `accepted entries of ${peer}`)) return;
+  if (accepted?.upTo && context.settings.syncsOf) context.shared.sent(seen, { epoch: term, accepted });
+  if (success && !checkCurrentTerm(seen, receipt, `accepted entries of ${peer}`)) return;
   const leader = context.logs.sound(term);
   if (leader?.leader !== peer) return;
-  const request =
-    receipt?.message.type === 'AppendEntries' && receipt.message.term === term ? receipt.message : undefined;
-  if (success === true) accepts(seen, leader, answer, request);
-  else if (success === false && receipt && request) rejects(seen, receipt, request);
+  const asked = receipt?.message.facts;
+  const request = asked?.led && asked.epoch === term ? asked : undefined;
+  if (success) accepts(seen, leader, request);
+  else if (facts.refused && receipt && request) rejects(seen, receipt, request);
 }
 
-function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): KnownEntry | undefined {
-  return index === undefined || !term ? undefined : { index, term };
+function previousOf(request: RaftFacts): KnownEntry | undefined {
+  return request.holds?.epoch ? entryHeldBy(request) : undefined;
 }
 
 /**
  * Checks a sent acknowledgement (§5.3): the follower must have received the entries, and its log must have the entry
  * before them.
  */
-function accepts(
-  seen: SeenMessage,
-  leader: LeaderLog,
-  { term, matchIndex }: Answer,
-  request: Request | undefined,
-): void {
-  const { context, node, peer, event } = seen;
-  const index = matchIndex ?? (request && lastIndexOf(request));
+function accepts(seen: SeenMessage, leader: LeaderLog, request: RaftFacts | undefined): void {
+  const { context, node, peer, event, facts } = seen;
+  const [term, matchIndex] = [facts.epoch, facts.accepted?.upTo];
+  const index = matchIndex ?? (request && lastSlotIn(request));
   if (index === undefined) return;
   const rule = PARTIAL_RULES.accept;
   context.findings.checked(rule);
@@ -152,7 +142,7 @@ function accepts(
 /** Whether a snapshot that the network did not show can have brought the entry at `index`, which must be committed then. */
 function hasFetched({ context, node }: SeenMessage, { term, commitIndex }: LeaderLog, index: number): boolean {
   if (node.fetchedIn !== term || index > Math.max(commitIndex, committedBefore(context, term + 1))) return false;
-  context.findings.allow('snapshot');
+  context.allow('snapshot');
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   return true;
 }
@@ -185,12 +175,12 @@ function acceptsWithout(seen: SeenMessage, term: number, lacked: KnownEntry, has
  * Checks a sent rejection (§5.3). Entries that a follower has acknowledged stay in its log. So it must not reject a
  * later request of the same leader whose previous entry is one of them.
  */
-function rejects(seen: SeenMessage, { holdings, line }: FirstDelivery, request: Request): void {
+function rejects(seen: SeenMessage, { holdings, line }: FirstDelivery, request: RaftFacts): void {
   const { context, node } = seen;
-  const { term } = request;
+  const { epoch: term } = request;
   const previous = previousOf(request);
   // A follower may also refuse a request because it could not store the entries.
-  if (previous === undefined || context.observations.causes.mayHaveFailedWrite?.(node.id)) return;
+  if (previous === undefined || context.settings.mayHaveFailedWrite?.(node.id)) return;
   const rule = PARTIAL_RULES.reject;
   context.findings.checked(rule);
   const inTerm = ({ term: then, by }: (typeof holdings)[number]) => then === term && by === 'acknowledged';

@@ -1,131 +1,132 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { Anomaly } from '../../../core/contracts/checker.js';
+import type { LogListener, LogPlace, NodeFacts } from '../../../core/contracts/message-log.js';
+import { answeredSlotOf, outcomeOf, type RaftMessage } from '../../../core/history/raft/facts.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import type { PartialContext } from '../../raft/partial/context.js';
-import type { PartialNode } from '../../raft/partial/node.js';
+import { RuleResults } from '../../raft/partial/findings.js';
+import { type Allowance, RaftContext, type RaftSettings, type SeenMessage } from './context.js';
 import { checkAnswerToLeader, onAckDelivered, onEntriesDelivered, onUnknownDelivered } from './following.js';
-import { LeaderLogs } from './leader-logs.js';
 import { onEntriesSent } from './leading.js';
-import { quorumOf } from './quorums.js';
-import { checkRecoveredState, onDurable } from './restarts.js';
-import type { NetworkContext, SeenMessage } from './context.js';
-import { SharedRules } from './shared-rules.js';
+import { noteVoters } from './quorums.js';
+import { checkRecoveredState, onSynced } from './restarts.js';
 import { checkSentVote, checkVoteRequest, onVoteDelivered, onVoteRequestDelivered } from './votes.js';
-import { WatchedNode } from './watched-node.js';
 
 /**
- * Checks a trace that the network recorded. A `Receive` there is a delivery: the node handles the message at any later
- * time, or never. A `Send` may have been built at any earlier time. So the events are not in the order of the node's
- * own steps, and the rules rely only on these facts:
+ * Checks the facts of one Raft group's messages. A node handles a delivered message at any later time, or never, and may
+ * have built a sent one at any earlier time. So the rules rely only on this:
  *
  * - A node knows at most what was delivered before it wrote a message.
  * - It handles a request only after it has built all the messages that it wrote before the delivery.
  * - Its term never decreases. So its steps of an earlier term came first, whenever their messages were written.
  */
-export class NetworkTrace {
-  private readonly context: NetworkContext;
+export class RaftJudge implements LogListener<RaftMessage> {
+  /** The file whose lines the findings cite. */
+  file: string;
+  private readonly context: RaftContext;
 
-  constructor(context: PartialContext, nodes: ReadonlyMap<NodeId, PartialNode>, isDurable: boolean) {
-    const watched = new Map([...nodes].map(([id, node]) => [id, new WatchedNode(node)]));
-    const { network, causes } = context.observations;
-    const quorums = {
-      election: quorumOf(network, 'election', nodes.size),
-      commit: quorumOf(network, 'commit', nodes.size),
-    };
-    this.context = {
-      ...context,
-      nodes: watched,
-      logs: new LeaderLogs(),
-      isDurable,
-      types: new Set(),
-      quorums,
-      shared: new SharedRules([...nodes.keys()], quorums, causes.syncs),
-      defaultVoters: [{ voters: [...nodes.keys()] }],
-      snapshotIndex: 0,
-    };
+  constructor(
+    settings: RaftSettings & { readonly file: string },
+    readonly findings = new RuleResults(true),
+  ) {
+    this.file = settings.file;
+    this.context = new RaftContext(settings, findings);
   }
 
-  observe(event: PartialTraceEvent): void {
-    const { context } = this;
-    const node = context.nodes.get(event.node);
+  get hasLeader(): boolean {
+    return this.context.logs.before(Number.POSITIVE_INFINITY).length > 0;
+  }
+
+  /** How many steps needed each allowance. */
+  get allowed(): ReadonlyMap<Allowance, number> {
+    return this.context.allowed;
+  }
+
+  /** By its place: a vote and an acknowledgement whose node had completed no sync since the request came. */
+  get unsynced(): ReadonlyMap<string, Anomaly> {
+    return this.context.shared.unsynced;
+  }
+
+  noted(id: NodeId, facts: NodeFacts, { line, timeUs }: LogPlace): void {
+    const { context, file } = this;
+    const { started, recovered, synced, voters } = facts;
+    const node = context.nodes.get(id);
     if (node === undefined) return;
-    if (event.name === 'InitState') {
-      const { joinedIndex, snapshotIndex = 0, snapshotTerm } = event;
-      node.start(context.isDurable && joinedIndex === undefined);
-      if (joinedIndex !== undefined) node.forgetVotes();
-      if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
-      context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
+    if (started) {
+      const { slot = 0, epoch } = started.holds ?? {};
+      node.start(context.settings.durable && !started.mayHaveForgotten);
+      if (started.mayHaveForgotten) node.forgetVotes();
+      if (epoch !== undefined) node.gets(epoch, { from: 0, to: slot });
+      context.snapshotIndex = Math.max(context.snapshotIndex, slot);
     }
-    if (event.name === 'InstallSnapshot') node.fetchedIn = event.term;
-    if (event.name === 'Durable') onDurable(context, node, event);
-    if (event.name === 'State') checkRecoveredState(context, node, event);
-    if (event.name === 'State' && event.term !== undefined) node.hearsOf(event.term);
-    if (event.name === 'State' && event.possibleVoters) node.possibleVoters = event.possibleVoters;
-    if (event.name === 'State' && event.voters) {
-      const [voters = []] = event.voters;
-      node.tellsVoters(voters.length > 0);
-      if (voters.length === 0) return;
-      const { quorums, observations } = context;
-      for (const kind of ['election', 'commit'] as const)
-        quorums[kind] = Math.min(quorums[kind], quorumOf(observations.network, kind, voters.length));
-      const all = [...context.nodes.keys()];
-      if (voters.length < (context.defaultVoters[1]?.size ?? all.length))
-        context.defaultVoters = [{ voters: all }, { voters: all, size: voters.length }];
-      for (const each of context.nodes.values()) each.mayBeNoVoter ||= !voters.includes(each.id);
+    if (synced) onSynced(context, node, synced, line);
+    if (recovered) checkRecoveredState(context, node, recovered, { file, line, timeUs });
+    node.hearsOf(recovered?.epoch ?? 0);
+    node.fetchedIn = facts.fetchedIn ?? node.fetchedIn;
+    node.possibleVoters = facts.possibleVoters ?? node.possibleVoters;
+    if (voters) noteVoters(context, node, voters);
+  }
+
+  sent(parts: readonly RaftMessage[]): void {
+    for (const message of parts) {
+      const { id: line, from, to, sentUs: timeUs, type, isFormer } = message;
+      const seen = !isFormer && this.seenBy(from, to, message, { line, timeUs });
+      if (!seen) continue;
+      this.context.types.add(type);
+      if (type === 'RequestVote') checkVoteRequest(seen);
+      else if (type === 'RequestVoteResponse') checkSentVote(seen);
+      else if (type === 'AppendEntries') onEntriesSent(seen);
+      else if (type === 'AppendEntriesResponse') checkAnswerToLeader(seen);
     }
-    if (event.name !== 'Send' && event.name !== 'Receive') return;
-    const { message } = event;
-    const peer = event.name === 'Send' ? event.to : event.from;
-    // Ignore messages to the node itself or to unknown nodes. Ignore pre-votes too, because they promise nothing
-    // (thesis §9.6).
-    if (peer === node.id || !context.nodes.has(peer) || ('preVote' in message && message.preVote)) return;
-    if (message.term !== undefined) node.hearsOf(message.term);
-    (event.name === 'Send' ? sent : delivered)({ context, node, peer, event }, message);
+  }
+
+  delivered(parts: readonly RaftMessage[], at: LogPlace): void {
+    for (const message of parts) {
+      const seen = this.seenBy(message.to, message.from, message, at);
+      if (seen) onDelivered(seen);
+    }
+  }
+
+  /** Undefined for a message to the node itself or to a stranger, and for a pre-vote, which promises nothing (thesis §9.6). */
+  private seenBy(id: NodeId, peer: NodeId, message: RaftMessage, { line, timeUs }: LogPlace): SeenMessage | undefined {
+    const { context, file } = this;
+    const { facts } = message;
+    const node = context.nodes.get(id);
+    if (!node || peer === id || !context.nodes.has(peer) || facts.isTentative) return undefined;
+    node.hearsOf(facts.epoch);
+    return { context, node, peer, message, facts, event: { file, line, timeUs } };
   }
 }
 
-function sent(seen: SeenMessage, message: PartialMessage): void {
-  seen.context.types.add(message.type);
-  if (message.type === 'RequestVote') checkVoteRequest(seen, message);
-  else if (message.type === 'RequestVoteResponse') checkSentVote(seen, message);
-  else if (message.type === 'AppendEntries') onEntriesSent(seen, message);
-  else if (message.type === 'AppendEntriesResponse') checkAnswerToLeader(seen, message);
-}
-
-function delivered(seen: SeenMessage, message: PartialMessage): void {
-  const { term } = message;
-  if (message.type === 'AppendEntriesResponse' || message.type === 'InstallSnapshotResponse')
-    seen.context.shared.delivered(seen, { epoch: term });
+function onDelivered(seen: SeenMessage): void {
+  const { context, message, facts } = seen;
+  const { epoch, holds, refused } = facts;
   switch (message.type) {
     case 'RequestVote':
-      onVoteRequestDelivered(seen, message);
+      onVoteRequestDelivered(seen);
       break;
     case 'RequestVoteResponse':
-      onVoteDelivered(seen, term, message.granted !== false);
+      onVoteDelivered(seen);
       break;
     case 'AppendEntries':
-      onEntriesDelivered(seen, message);
+      onEntriesDelivered(seen);
       break;
     case 'AppendEntriesResponse':
-      if (message.success !== false) onAckDelivered(seen, term, message.matchIndex, message);
+    case 'InstallSnapshotResponse': {
+      context.shared.delivered(seen, { epoch });
+      const isSure = message.type === 'AppendEntriesResponse' && outcomeOf(facts);
+      if (!refused) onAckDelivered(seen, answeredSlotOf(facts), isSure);
       break;
+    }
     case 'InstallSnapshot':
-      onUnknownDelivered(seen, term, message.lastIncludedIndex);
+      onUnknownDelivered(seen, holds?.slot);
       // The entries in a snapshot are not new if they come again. Without its index, it may hold any.
-      seen.context.shared.delivered(seen, {
-        epoch: term,
-        proposed: { slot: (message.lastIncludedIndex ?? 2 ** 52) + 1, values: [] },
-      });
-      break;
-    case 'InstallSnapshotResponse':
-      if (message.installed !== false) onAckDelivered(seen, term, message.lastIncludedIndex);
+      context.shared.delivered(seen, { epoch, proposed: { slot: (holds?.slot ?? 2 ** 52) + 1, values: [] } });
       break;
     case 'TimeoutNow':
       break;
     default:
-      // Assume that an unknown message may be a vote, an acknowledgement or a snapshot, in a form that the trace format
-      // does not know.
-      if (!seen.context.types.has('RequestVoteResponse')) onVoteDelivered(seen, term, true);
-      onAckDelivered(seen, term);
-      onUnknownDelivered(seen, term);
+      // An unknown message may be a vote, an acknowledgement or a snapshot.
+      if (!context.types.has('RequestVoteResponse')) onVoteDelivered(seen);
+      onAckDelivered(seen);
+      onUnknownDelivered(seen);
   }
 }

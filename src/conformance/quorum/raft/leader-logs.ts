@@ -44,7 +44,7 @@ export class LeaderLog {
     readonly term: number,
     readonly leader: NodeId,
     readonly process: number,
-    /** The trace line of the leader's first message. */
+    /** The line of the leader's first message. */
     readonly line: number,
   ) {}
 

@@ -1,52 +1,49 @@
+import { raftFieldsOf } from '../../../core/history/raft/facts.js';
+import type { Finding } from '../../raft/partial/findings.js';
 import type { KnownEntry } from '../../raft/partial/known-log.js';
+import { describeMessage } from '../../raft/partial/messages.js';
 import { ANY_RANGE, includes, describeRange as rangeInWords } from '../../raft/partial/range.js';
-import { lastIndexOf } from '../../raft/partial/replication.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../../raft/partial/rules.js';
-import { findSelfContradiction } from '../../raft/partial/self-contradiction.js';
+import { impossibleTerms } from '../../raft/partial/self-contradiction.js';
 import { checkAgainstEarlierLeaders, checkHasCommittedEntries, checkLogMatching } from './agreement.js';
 import { checkCommitIndex } from './commits.js';
+import { describeEntry, reportFinding, type SeenMessage } from './context.js';
 import { reportsEcho } from './echoes.js';
 import { LeaderLog } from './leader-logs.js';
-import { describeEntry, type MessageOf, reportFinding, type SeenMessage } from './context.js';
 import { tellElection } from './votes.js';
-
-type AppendEntries = MessageOf<'AppendEntries'>;
 
 /**
  * Handles a sent AppendEntries. It shows that the sender leads the message's term, and reveals part of its log and its
  * commit index.
  */
-export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
-  const { context, node, event } = seen;
-  const { term } = message;
+export function onEntriesSent(seen: SeenMessage): void {
+  const { context, node, event, facts } = seen;
+  const { epoch: term, holds, epochs = [], proposed: { slot: first = Number.NaN } = {} } = facts;
   node.shows(term, event.line);
   node.gets(term, ANY_RANGE);
   const leader = leads(seen, term);
   if (leader === undefined) return;
-  if (leader.isVoid && (message.leaderCommit ?? 0) > leader.commitIndex) context.findings.allow('void-term');
-  const listed = message.entries ?? message.lastEntries ?? [];
-  const first = (lastIndexOf(message) ?? Number.NaN) - listed.length + 1;
-  const contradiction = findSelfContradiction(context.observations, event);
+  if (leader.isVoid && (facts.committed?.upTo ?? 0) > leader.commitIndex) context.allow('void-term');
+  const contradiction = findContradiction(seen);
   // An echo (see {@link reportsEcho}) says nothing about the log of its term's leader. But if its commands are not those
   // that the later leader has sent, the node has made entries of that term itself.
   if (contradiction && reportsEcho(seen, leader, contradiction, () => true)) {
-    if (context.observations.network?.namesProperties) checkLogMatching(seen, leader, first, listed);
+    if (context.settings.namesProperties) checkLogMatching(seen, leader);
     return;
   }
-  if (!checkLogMatching(seen, leader, first, listed) || leader.isVoid) return;
+  if (!checkLogMatching(seen, leader) || leader.isVoid) return;
   if (contradiction !== undefined) {
     leader.isVoid = true;
     reportFinding(seen, contradiction);
     return;
   }
-  const { prevLogIndex, prevLogTerm } = message;
   const known: KnownEntry[] = [];
   const note = (index: number | undefined, term: number | undefined): void => {
     if (index !== undefined && Number.isInteger(index) && term !== undefined) known.push({ index, term });
   };
-  note(prevLogIndex, prevLogTerm);
-  listed.forEach(({ term }, at) => void note(first + at, term));
-  if (renewsTerm(seen, leader, first, listed)) context.findings.allow('own-term');
+  note(holds?.slot, holds?.epoch);
+  epochs.forEach((epoch, at) => void note(first + at, epoch));
+  if (renewsTerm(seen, leader)) context.allow('own-term');
   const { log: before } = leader;
   if (!showsEntries(seen, leader, known)) return;
   // Record that the sender has these entries. It may have created some in an earlier term without ever sending them.
@@ -60,21 +57,27 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   }
   const last = leader.knownUpTo(Number.POSITIVE_INFINITY);
   if (last !== undefined) node.holds({ term, entry: last, line: event.line, by: 'sent as leader' });
-  checkCommitIndex(seen, leader, message);
+  checkCommitIndex(seen, leader);
+}
+
+/** The terms of a request's entries must not decrease, nor exceed its own. */
+function findContradiction({ peer, message, facts }: SeenMessage): Finding | undefined {
+  const { epoch, holds, epochs = [], carries } = facts;
+  const found = impossibleTerms(PARTIAL_RULES.appendEntries, 'with', [holds?.epoch, ...epochs], epoch);
+  if (!found) return undefined;
+  const fields = { ...raftFieldsOf(message), entryCount: undefined, lastEntries: undefined };
+  const request = describeMessage(Object.assign(fields, { entries: carries }));
+  return { ...found, did: `sent ${peer} ${request} ${found.did}` };
 }
 
 /** Whether the leader sends an inherited entry with its own term, and with no other command, as a leader of Paxos does. */
-function renewsTerm(
-  { context }: SeenMessage,
-  { term, elected }: LeaderLog,
-  first: number,
-  entries: NonNullable<AppendEntries['entries']>,
-): boolean {
-  if (elected === undefined || !(first <= elected.last.index)) return false;
-  return entries.slice(0, elected.last.index - first + 1).some(({ term: own, digest }, at) => {
+function renewsTerm({ context, facts }: SeenMessage, { term, elected }: LeaderLog): boolean {
+  const { slot: first, values = [] } = facts.proposed ?? {};
+  if (elected === undefined || first === undefined || first > elected.last.index) return false;
+  return values.slice(0, elected.last.index - first + 1).some((value, at) => {
     const had = (earlier: LeaderLog) =>
-      Object.is(context.shared.judge.valueAt(earlier.term, first + at) ?? Number.NaN, digest ?? Number.NaN);
-    return own === term && context.logs.before(term)[digest === undefined ? 'every' : 'some'](had);
+      Object.is(context.shared.judge.valueAt(earlier.term, first + at) ?? Number.NaN, value);
+    return facts.epochs?.[at] === term && context.logs.before(term)[Number.isNaN(value) ? 'every' : 'some'](had);
   });
 }
 
@@ -92,7 +95,6 @@ function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
       : context.shared.sent(seen, { epoch: term, led: true }).map((finding) => finding.rule);
   if (leader === undefined) {
     context.findings.checked(rule);
-    context.cluster.leads(term, node.id);
     leader = new LeaderLog(term, node.id, node.process, event.line);
     const { last, line = 0 } = node.candidacies.get(term) ?? {};
     leader.elected = last && last.term < term ? { last, line } : undefined;
@@ -100,7 +102,7 @@ function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
     tellElection(seen, term, broken.includes('ElectionQuorum'));
   }
   // A server may store that it leads, and go on after a restart without an election, as openraft does.
-  const goesOn = context.observations.network?.namesProperties && context.isDurable && !node.candidacies.has(term);
+  const goesOn = context.settings.namesProperties && context.settings.durable && !node.candidacies.has(term);
   if (leader.process !== node.process && !goesOn) leader.isVoid = true;
   if (leader.leader === node.id) return leader;
   if (!broken.includes('OneLeader')) return undefined;
@@ -121,7 +123,7 @@ function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Kno
   const ends = points.filter(({ term }, at) => points[at - 1]?.term !== term || points[at + 1]?.term !== term);
   if (ends.length > 0) context.findings.checked(PARTIAL_RULES.appendEntries);
   const isCompared = ends.length > 0 && leader.log.points.length > 0;
-  if (isCompared && context.observations.network?.namesProperties) context.findings.checked(LEADER_APPEND_ONLY);
+  if (isCompared && context.settings.namesProperties) context.findings.checked(LEADER_APPEND_ONLY);
   for (const point of ends) {
     const did = (): string => `sent ${describeEntry(point)} as leader of term ${leader.term}`;
     const log = leader.log.withPoint(point.index, point.term);

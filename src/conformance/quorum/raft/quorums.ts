@@ -1,17 +1,24 @@
-import type { Allowance } from '../../../core/contracts/trace-specification.js';
-import type { PossibleVoters, TraceHeader } from '../../../core/history/raft/schema.js';
-import { majority, type NodeId } from '../../../core/kernel/ids.js';
+import type { PossibleVoters } from '../../../core/history/raft/schema.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Allowance, RaftContext } from './context.js';
 import type { LeaderLog } from './leader-logs.js';
-import type { NetworkContext } from './context.js';
-
-/** How many of this many voters elect a leader, or commit an entry. */
-export function quorumOf(network: TraceHeader['network'], kind: 'election' | 'commit', voters: number): number {
-  return network?.quorums?.[kind][voters - 1] ?? majority(voters);
-}
+import type { WatchedNode } from './watched-node.js';
 
 /** The fewest copies that are no violation. If a majority elects, half of an even number suffices (Howard et al., 2016). */
-export function leastCommitQuorum(network: TraceHeader['network'], voters: number): number {
-  return network?.quorums || !network?.namesProperties ? quorumOf(network, 'commit', voters) : Math.ceil(voters / 2);
+export function leastCommitQuorum(context: RaftContext, voters: number): number {
+  const { quorums, namesProperties } = context.settings;
+  return quorums || !namesProperties ? context.quorumOf('commit', voters) : Math.ceil(voters / 2);
+}
+
+export function noteVoters(context: RaftContext, node: WatchedNode, voters: readonly NodeId[]): void {
+  const { quorums, settings } = context;
+  node.tellsVoters(voters.length > 0);
+  if (voters.length === 0) return;
+  for (const kind of ['election', 'commit'] as const)
+    quorums[kind] = Math.min(quorums[kind], context.quorumOf(kind, voters.length));
+  if (voters.length < (context.defaultVoters[1]?.size ?? settings.nodes.length))
+    context.defaultVoters = [{ voters: settings.nodes }, { voters: settings.nodes, size: voters.length }];
+  for (const each of context.nodes.values()) each.mayBeNoVoter ||= !voters.includes(each.id);
 }
 
 /** The nodes that count in a configuration, and its size. */
@@ -26,19 +33,18 @@ interface Count {
  */
 export type Support = { readonly is: 'certain' | Allowance } | ({ readonly is: 'half' | 'lacking' } & Count);
 
-export function supportOf(context: NetworkContext, leader: LeaderLog, index: number): Support {
-  const { network } = context.observations;
+export function supportOf(context: RaftContext, leader: LeaderLog, index: number): Support {
   const holders = (indexes: ReadonlyMap<NodeId, number>) => (node: NodeId) =>
     node === leader.leader || (indexes.get(node) ?? 0) >= index;
   const [surelyHas, mayHave] = [holders(leader.confirmed), holders(leader.acknowledged)];
   const all = context.nodes.get(leader.leader)?.possibleVoters ?? context.defaultVoters;
-  const isQuorum = ({ copies, voters }: Count): boolean => copies >= quorumOf(network, 'commit', voters);
+  const isQuorum = ({ copies, voters }: Count): boolean => copies >= context.quorumOf('commit', voters);
   const [current = { voters: [] }] = all;
   if (isQuorum(count(current, surelyHas, false))) return { is: 'certain' };
   if (isQuorum(count(current, mayHave, false))) return { is: 'acknowledgements' };
   const counts = all.map((each) => count(each, mayHave, true));
   if (counts.some(isQuorum)) return { is: 'voters' };
-  const half = counts.findIndex(({ copies, voters }) => copies >= leastCommitQuorum(network, voters));
+  const half = counts.findIndex(({ copies, voters }) => copies >= leastCommitQuorum(context, voters));
   const best = counts[Math.max(0, half)] as Count;
   // If a node without a vote completes the majority, the leader has counted it, unless it is known to do with half.
   const hasLearner = [...context.nodes.keys()].filter(mayHave).length > best.copies;

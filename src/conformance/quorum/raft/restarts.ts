@@ -1,13 +1,15 @@
-import type { RecordedEvent } from '../../raft/partial/context.js';
+import type { NodeFacts } from '../../../core/contracts/message-log.js';
+import type { EventPlace } from '../../raft/partial/findings.js';
 import { PARTIAL_RULES } from '../../raft/partial/rules.js';
-import { describeEntry, describeHeldEntry, type NetworkContext } from './context.js';
+import { describeEntry, describeHeldEntry, type RaftContext } from './context.js';
 import type { WatchedNode } from './watched-node.js';
 
-/** Handles a `Durable` event. Only a leader's is news: a follower's acknowledgements already promise as much. */
-export function onDurable(
-  { logs }: NetworkContext,
+/** Only a leader's sync is news: a follower's acknowledgements already promise as much. */
+export function onSynced(
+  { logs }: RaftContext,
   node: WatchedNode,
-  { term, lastIndex, line }: RecordedEvent<'Durable'>,
+  { epoch: term, upTo: lastIndex }: NonNullable<NodeFacts['synced']>,
+  line: number,
 ): void {
   const leader = term === undefined ? undefined : logs.sound(term);
   if (leader?.leader !== node.id || leader.process !== node.process || lastIndex === undefined) return;
@@ -16,18 +18,22 @@ export function onDurable(
 }
 
 /**
- * Checks DurableSurvivesRestart on a process's first `State`: it must have the term, the vote and the entries that the
+ * Checks DurableSurvivesRestart on what a process has recovered: it must have the term, the vote and the entries that the
  * node has promised before.
  */
-export function checkRecoveredState(context: NetworkContext, node: WatchedNode, event: RecordedEvent<'State'>): void {
-  const { term, votedFor, lastIndex } = event;
+export function checkRecoveredState(
+  context: RaftContext,
+  node: WatchedNode,
+  { epoch: term, votedFor, upTo: lastIndex }: NonNullable<NodeFacts['recovered']>,
+  event: EventPlace,
+): void {
   const { inherited } = node;
   if (inherited === undefined || (term === undefined && lastIndex === undefined)) return;
   node.inherited = undefined;
   const rule = PARTIAL_RULES.durable;
   context.findings.checked(rule);
   const report = (lost: string, did: string, evidence: string) =>
-    context.findings.add(node.partial, event, {
+    context.findings.add(node, event, {
       rule,
       evidence: [evidence, 'Then it restarted.'],
       allowed: `to start with ${lost}, which it had to keep across a restart`,

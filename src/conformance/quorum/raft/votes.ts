@@ -7,15 +7,11 @@ import {
   checkCurrentTerm,
   describeEntry,
   describeHeldEntry,
-  type MessageOf,
+  entryHeldBy,
   reportFinding,
   type SeenMessage,
 } from './context.js';
 import type { HeldEntry } from './watched-node.js';
-
-function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVote'>): KnownEntry | undefined {
-  return index === undefined || term === undefined ? undefined : { index, term };
-}
 
 /**
  * Finds an entry that the node must still have in `term`, and that makes its log more up-to-date than a log that ends
@@ -31,13 +27,13 @@ function newerThan({ context, node }: SeenMessage, term: number, last: KnownEntr
  * Checks a sent vote request (§5.2): the candidate must not have voted for another node in this term, and the request
  * must describe its own log.
  */
-export function checkVoteRequest(seen: SeenMessage, request: MessageOf<'RequestVote'>): void {
-  const { context, node, event } = seen;
-  const { term } = request;
+export function checkVoteRequest(seen: SeenMessage): void {
+  const { context, node, event, facts: request } = seen;
+  const { epoch: term } = request;
   node.shows(term, event.line);
   if (node.candidacies.has(term)) return;
   context.shared.sent(seen, { epoch: term, asked: true });
-  const last = lastOf(request);
+  const last = entryHeldBy(request);
   node.candidacies.set(term, { last, line: event.line });
   const vote = node.votes.get(term);
   if (vote?.process === node.process && vote.candidate !== node.id) {
@@ -74,8 +70,8 @@ function votesAsCandidate(seen: SeenMessage, term: number, other: NodeId, eviden
     did: `campaigned in term ${term}, and also voted for ${other}`,
   };
   // A node with a disk may ask the others while it stores its own vote, and give up if that fails.
-  if (context.isDurable && context.observations.causes.mayHaveFailedWrite?.(node.id) !== false) {
-    context.findings.excuse(node.partial, event, {
+  if (context.settings.durable && context.settings.mayHaveFailedWrite?.(node.id) !== false) {
+    context.findings.excuse(node, event, {
       ...step,
       by: 'a failure to store its vote',
       needs: TRACE_REQUIREMENTS.syncs,
@@ -83,35 +79,35 @@ function votesAsCandidate(seen: SeenMessage, term: number, other: NodeId, eviden
   } else reportFinding(seen, { ...step, evidence: [evidence] });
 }
 
-export function onVoteRequestDelivered(seen: SeenMessage, request: MessageOf<'RequestVote'>): void {
-  const { context, node, peer, event } = seen;
-  context.shared.delivered(seen, { epoch: request.term, asked: true });
-  node.noteReceipt(request.rpcNumber, request, event.line);
-  if (request.term >= (node.asked.get(peer)?.term ?? 0)) node.asked.set(peer, request);
+export function onVoteRequestDelivered(seen: SeenMessage): void {
+  const { context, node, peer, event, message, facts } = seen;
+  context.shared.delivered(seen, { epoch: facts.epoch, asked: true });
+  node.noteReceipt(message, event.line);
+  if (facts.epoch >= (node.asked.get(peer)?.epoch ?? 0)) node.asked.set(peer, facts);
 }
 
 /**
  * Checks a sent vote (§5.2, §5.4.1): a node may vote only once per term, for a candidate whose log is at least as
  * up-to-date as its own.
  */
-export function checkSentVote(seen: SeenMessage, answer: MessageOf<'RequestVoteResponse'>): void {
-  const { context, node, peer, event } = seen;
-  const { term, granted } = answer;
-  const receipt = node.receiptOf(answer.rpcNumber);
-  node.shows(term, event.line, { promises: granted === true });
-  if (granted !== true) return;
-  context.shared.answered(seen, { epoch: term, promised: true });
-  checkCurrentTerm(seen, receipt, term, `voted for ${peer}`);
-  // Find the request that this vote answers. If the trace does not link the two, use the candidate's latest request,
-  // but only if it is of this term: the candidate may have campaigned again.
-  const request = receipt?.message ?? node.asked.get(peer);
-  if (request?.type !== 'RequestVote' || request.term !== term) return;
+export function checkSentVote(seen: SeenMessage): void {
+  const { context, node, peer, event, message } = seen;
+  const { epoch: term, promised = false } = seen.facts;
+  const receipt = node.receiptOf(message);
+  node.shows(term, event.line, { promises: promised });
+  if (!promised) return;
+  if (context.settings.syncsOf) context.shared.sent(seen, { epoch: term, promised });
+  checkCurrentTerm(seen, receipt, `voted for ${peer}`);
+  // Find the request that this vote answers. If no number links the two, use the candidate's latest request, but only if
+  // it is of this term: the candidate may have campaigned again.
+  const request = receipt?.message.facts ?? node.asked.get(peer);
+  if (!request?.asked || request.epoch !== term) return;
   if (node.votes.get(term)?.candidate === peer) return;
   const candidacy = node.candidacies.get(term);
   if (votesOnce(seen, term, peer) && candidacy !== undefined) {
     votesAsCandidate(seen, term, peer, `It asked for votes in term ${term} (line ${candidacy.line}).`);
   }
-  const last = lastOf(request);
+  const last = entryHeldBy(request);
   if (last === undefined) return;
   context.findings.checked(PARTIAL_RULES.handleRequestVote);
   const own = newerThan(seen, term, last);
@@ -131,13 +127,13 @@ function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean 
   const earlier = node.votes.get(term);
   node.votes.set(term, { candidate, process: node.process, line: event.line });
   context.findings.checked(rule);
-  if ((node.forgottenVotes.get(term) ?? candidate) !== candidate) context.findings.allow('forgotten-vote');
+  if ((node.forgottenVotes.get(term) ?? candidate) !== candidate) context.allow('forgotten-vote');
   if (earlier === undefined || earlier.candidate === candidate) return true;
   const [first, second] = [earlier.candidate, candidate].map((id) => (id === node.id ? 'itself' : id));
   const did = `voted for ${first} and for ${second} in term ${term}`;
   const restarted = earlier.process !== node.process;
-  if (restarted && !context.isDurable) {
-    context.findings.excuse(node.partial, event, {
+  if (restarted && !context.settings.durable) {
+    context.findings.excuse(node, event, {
       rule,
       did,
       by: 'a restart without its state',
@@ -158,8 +154,9 @@ function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean 
 }
 
 /** Records a delivered answer to a vote request. A vote is ignored if the candidate has already sent a message of a later term. */
-export function onVoteDelivered(seen: SeenMessage, term: number, mayGrant: boolean): void {
-  seen.context.shared.delivered(seen, { epoch: term, promised: mayGrant && seen.node.shown.term <= term });
+export function onVoteDelivered(seen: SeenMessage): void {
+  const { epoch, refused } = seen.facts;
+  seen.context.shared.delivered(seen, { epoch, promised: !refused && seen.node.shown.term <= epoch });
 }
 
 /**
@@ -168,8 +165,7 @@ export function onVoteDelivered(seen: SeenMessage, term: number, mayGrant: boole
  */
 export function tellElection(seen: SeenMessage, term: number, lacksVotes: boolean): void {
   const { context, node } = seen;
-  // Skip the check if no RequestVote was seen: the nodes may hold their elections with messages that the trace format
-  // does not know.
+  // Skip the check if no RequestVote was seen: the nodes may hold their elections with messages that Assay does not know.
   if (!context.types.has('RequestVote') || node.isUnsureIn(term)) return;
   const rule = PARTIAL_RULES.becomeLeader;
   const voters = context.shared.judge.promisedTo(node.id, term);

@@ -1,7 +1,7 @@
-import type { PartialMessage, PossibleVoters } from '../../../core/history/raft/schema.js';
+import type { RaftFacts, RaftMessage } from '../../../core/history/raft/facts.js';
+import type { PossibleVoters } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { KnownEntry } from '../../raft/partial/known-log.js';
-import type { PartialNode } from '../../raft/partial/node.js';
 import { hull, includes, type Range } from '../../raft/partial/range.js';
 
 /**
@@ -17,7 +17,7 @@ const MOST_HOLDINGS = 6;
  */
 const MOST_RANGES = 16;
 
-/** The latest term in the messages that a node has sent, and the trace line of the first message with that term. */
+/** The latest term in the messages that a node has sent, and the line of the first message with that term. */
 export interface LatestSentTerm {
   readonly term: number;
   readonly line: number;
@@ -37,7 +37,7 @@ export interface HeldEntry {
  * before building those earlier messages.
  */
 export interface FirstDelivery {
-  readonly message: PartialMessage;
+  readonly message: RaftMessage;
   readonly line: number;
   readonly shown: LatestSentTerm;
   readonly holdings: readonly HeldEntry[];
@@ -45,7 +45,6 @@ export interface FirstDelivery {
 
 /** What the network has seen of one node: what it has definitely done, and an upper bound on what it can know. */
 export class WatchedNode {
-  readonly id: NodeId;
   /** Identifies the node's current process: the number of its starts so far. */
   process = 0;
   /**
@@ -71,7 +70,7 @@ export class WatchedNode {
   /** The vote requests that the node has sent, by term. */
   readonly candidacies = new Map<number, { readonly last: KnownEntry | undefined; readonly line: number }>();
   /** For each candidate, its delivered vote request with the latest term. */
-  readonly asked = new Map<NodeId, Extract<PartialMessage, { readonly type: 'RequestVote' }>>();
+  readonly asked = new Map<NodeId, RaftFacts>();
   /** By term: the highest log index and the highest commit index in the messages delivered from that term's leader. */
   readonly offered = new Map<number, { end: number; commit: number }>();
   /** The node may have any entry whose term is at most this, because it received a message with unknown content. */
@@ -83,9 +82,7 @@ export class WatchedNode {
   /** The last term in which the node may have acted while its voters were unknown. */
   private unsureUpTo = -1;
 
-  constructor(readonly partial: PartialNode) {
-    this.id = partial.id;
-  }
+  constructor(readonly id: NodeId) {}
 
   /**
    * Records a start. If `isDurable`, the new process must keep the term and entries that the node has promised in votes
@@ -156,14 +153,15 @@ export class WatchedNode {
     return term <= this.anyEntriesUpTo || (this.got.get(term) ?? []).some((range) => includes(range, index));
   }
 
-  noteReceipt(rpcNumber: number | undefined, message: PartialMessage, line: number): void {
-    if (rpcNumber === undefined || this.receipts.has(rpcNumber)) return;
-    this.receipts.set(rpcNumber, { message, line, shown: this.shown, holdings: this.holdings });
+  noteReceipt(message: RaftMessage, line: number): void {
+    const { call } = message;
+    if (call === undefined || this.receipts.has(call)) return;
+    this.receipts.set(call, { message, line, shown: this.shown, holdings: this.holdings });
     if (this.receipts.size < 2 * MOST_RECEIPTS) return;
     for (const number of [...this.receipts.keys()].slice(0, MOST_RECEIPTS)) this.receipts.delete(number);
   }
 
-  receiptOf(rpcNumber: number | undefined): FirstDelivery | undefined {
-    return rpcNumber === undefined ? undefined : this.receipts.get(rpcNumber);
+  receiptOf({ call }: RaftMessage): FirstDelivery | undefined {
+    return call === undefined ? undefined : this.receipts.get(call);
   }
 }

@@ -1,5 +1,4 @@
 import type { MarkedFinding } from '../../../core/contracts/checker.js';
-import type { Allowance, TraceEvidence } from '../../../core/contracts/trace-specification.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
@@ -9,6 +8,10 @@ import type { TraceContents } from './observed.js';
 import { describeStates, type PossibleState } from './possible-state.js';
 import { PARTIAL_RULES, type PartialRule } from './rules.js';
 import type { TraceRequirement } from './trace-requirements.js';
+
+/** A finding with `evidence` needs only the node's id. */
+type JudgedNode = Pick<PartialNode, 'id'> & Partial<Pick<PartialNode, 'eventNumber' | 'before'>>;
+export type EventPlace = Pick<PartialTraceEvent, 'file' | 'line' | 'timeUs'>;
 
 export interface Finding {
   readonly rule: PartialRule;
@@ -74,36 +77,26 @@ export class RuleResults {
     { times: number; readonly first: string; readonly needs: TraceRequirement }
   >();
 
-  private readonly allowed = new Map<Allowance, number>();
-
-  constructor(private readonly observations: TraceContents) {}
+  /** @param inRunTime whether the events' times are on the run's clock */
+  constructor(private readonly inRunTime: boolean) {}
 
   /** Called for each step to which the rule was applied. */
   checked(rule: PartialRule, times = 1): void {
     if (times > 0) this.checks.set(rule, (this.checks.get(rule) ?? 0) + times);
   }
 
-  /** Called for each step that is legal only because Assay does not know enough. */
-  allow(allowance: Allowance): void {
-    this.allowed.set(allowance, (this.allowed.get(allowance) ?? 0) + 1);
+  /** By rule: how many steps were judged. */
+  timesChecked(): Record<string, number> {
+    return Object.fromEntries([...this.checks].map(([{ name }, times]) => [name, times]));
   }
 
-  evidence(): TraceEvidence {
-    const checked = Object.fromEntries([...this.checks].map(([{ name }, times]) => [name, times]));
-    return { checked, broken: this.violations.byRule(), allowed: this.allowed };
-  }
-
-  add(
-    node: PartialNode,
-    event: PartialTraceEvent,
-    { rule, allowed, did, evidence, at, place: kindOfStep }: Finding,
-  ): void {
+  add(node: JudgedNode, event: EventPlace, { rule, allowed, did, evidence, at, place: kindOfStep }: Finding): void {
     const number = at?.number ?? node.eventNumber;
     const { file, line, timeUs } = at?.event ?? event;
-    const clock = this.observations.inRunTime ? '' : ' by its clock';
+    const clock = this.inRunTime ? '' : ' by its clock';
     const time = timeUs === undefined ? '' : `, at ${showTime(timeUs)}${clock}`;
     const place = `${file}, line ${line}${time}`;
-    const before = at?.states ?? node.before;
+    const before = at?.states ?? node.before ?? [];
     this.violations.add(rule.name, () => ({
       kind: rule.name,
       ...(kindOfStep !== undefined && { place: kindOfStep }),
@@ -120,7 +113,7 @@ export class RuleResults {
     }));
   }
 
-  excuse(node: PartialNode, { file, line }: PartialTraceEvent, { rule, did, allowed, by, needs }: ExcusedStep): void {
+  excuse(node: JudgedNode, { file, line }: EventPlace, { rule, did, allowed, by, needs }: ExcusedStep): void {
     const known = this.excuses.get(rule);
     if (known !== undefined) {
       known.times++;
@@ -148,11 +141,11 @@ export class RuleResults {
   }
 
   /** Rules that were not violated, but that the trace records too little to check. */
-  unchecked(): UncheckedRule[] {
+  unchecked(observations: TraceContents): UncheckedRule[] {
     const violated = this.violations.rules();
     return Object.values(PARTIAL_RULES).flatMap((rule): UncheckedRule[] => {
       const inPart = this.checks.get(rule) ?? 0;
-      const lacking = new Set(rule.needs.filter(({ isMet }) => !isMet(this.observations)));
+      const lacking = new Set(rule.needs.filter(({ isMet }) => !isMet(observations)));
       const excuse = this.excuses.get(rule);
       if (excuse !== undefined) lacking.add(excuse.needs);
       if (violated.includes(rule.name) || (inPart > 0 && lacking.size === 0)) return [];
@@ -162,15 +155,13 @@ export class RuleResults {
   }
 
   /** The names of the rules that were checked, apart from those that were checked only in part. */
-  checkedInFull(): string[] {
-    const unchecked = this.unchecked().map(({ name }) => name);
-    return [...this.checks.keys()].map(({ name }) => name).filter((name) => !unchecked.includes(name));
+  checkedInFull(unchecked: readonly UncheckedRule[]): string[] {
+    return Object.keys(this.timesChecked()).filter((name) => !unchecked.some((rule) => rule.name === name));
   }
 
   /** How often each rule was checked, violated or excused, and why the others were not checked. */
-  facts(): Record<string, number | string> {
+  facts(unchecked: readonly UncheckedRule[]): Record<string, number | string> {
     const facts: Record<string, number | string> = {};
-    const unchecked = this.unchecked();
     for (const [{ name }, times] of this.checks) {
       facts[unchecked.some((rule) => rule.name === name) ? `in part: ${name}` : `checked ${name}`] = times;
     }

@@ -164,7 +164,7 @@ export class TraceContents {
   /** Whether the events' times are on the run's clock. */
   inRunTime = false;
   /** What a run knows of the events that would excuse a step. */
-  causes: Pick<TraceFileFacts, 'mayForget' | 'mostRestarts' | 'mayHaveFailedWrite' | 'syncs'> = {};
+  causes: Pick<TraceFileFacts, 'mayForget' | 'mostRestarts'> = {};
   /** Present if the network recorded the trace, and not the nodes. */
   network: TraceHeader['network'];
   unrecorded = new UnrecordedChanges();

@@ -1,7 +1,9 @@
-import type { PartialTraceResult, TraceEvidence } from '../../../core/contracts/trace-specification.js';
+import type { PartialTraceResult } from '../../../core/contracts/trace-specification.js';
+import { replayEvent } from '../../../core/history/raft/network-trace.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { RaftJudge } from '../../quorum/raft/judge.js';
 import { foreignEventsReason, verdictOnTrace } from '../../verdict.js';
 import { ClusterFacts } from './cluster.js';
 import { type EventContext, type PartialContext, type RecordedEvent, reportContradiction } from './context.js';
@@ -26,7 +28,6 @@ import {
 import { ExchangedMessages } from './exchanged-messages.js';
 import { excusedInWords, RuleResults, uncheckedInWords } from './findings.js';
 import { allowLateHandling, checkSend, describeMessage, recordReceive } from './messages.js';
-import { NetworkTrace } from '../../quorum/raft/judge.js';
 import { PartialNode } from './node.js';
 import type { TraceContents } from './observed.js';
 import { type PossibleState, UNKNOWN_STATE } from './possible-state.js';
@@ -64,7 +65,7 @@ export class PartialRaftChecker {
    * Set if the network recorded the trace. It then handles all events, because they are not in the order of the nodes'
    * own steps.
    */
-  private readonly network: NetworkTrace | undefined;
+  private readonly network: RaftJudge | undefined;
   private events = 0;
   /** Number of events whose node is not in the cluster, or that could not be read. */
   private foreign = 0;
@@ -82,10 +83,11 @@ export class PartialRaftChecker {
     this.nodes = new Map(
       nodes.map((id) => [id, new PartialNode(id, voters, observations.of(id), recorded, unrecorded.fewestVoters)]),
     );
-    this.context = { observations, cluster: new ClusterFacts(), findings: new RuleResults(observations) };
+    const findings = new RuleResults(observations.inRunTime);
+    this.context = { observations, cluster: new ClusterFacts(), findings };
     const hasSends = [...this.nodes.values()].some(({ observed }) => observed.has('sends'));
     this.messages = hasSends ? new ExchangedMessages() : undefined;
-    this.network = observations.network && new NetworkTrace(this.context, this.nodes, observations.network.durable);
+    this.network = observations.network && new RaftJudge({ ...observations.network, nodes, file: '' }, findings);
   }
 
   observe(event: PartialTraceEvent): void {
@@ -99,7 +101,8 @@ export class PartialRaftChecker {
     this.taken.set(event.name, (this.taken.get(event.name) ?? 0) + 1);
     if (this.network !== undefined) {
       node.eventNumber++;
-      this.network.observe(event);
+      this.network.file = event.file;
+      replayEvent(event, this.network);
       return;
     }
     if (node.count(event)) allowLateHandling(node);
@@ -265,10 +268,10 @@ export class PartialRaftChecker {
     const missing = observations.missing();
     const facts: Record<string, number | string> = { consumed: events - foreign, foreign };
     for (const [step, times] of this.taken) facts[`step ${step}`] = times;
-    Object.assign(facts, findings.facts(), observations.unrecorded.facts());
+    const unchecked = findings.unchecked(observations);
+    Object.assign(facts, findings.facts(unchecked), observations.unrecorded.facts());
     for (const what of missing) facts[`not recorded: ${what}`] = '';
     const excused = findings.excused();
-    const unchecked = findings.unchecked();
     const ignored = observations.unread().join(', ');
     if (ignored !== '') facts.ignored = ignored;
     const remarks = [
@@ -295,7 +298,9 @@ export class PartialRaftChecker {
         foreignEventsReason(foreign, events, strangers),
         silent.length > 0 && `${silent.join(', ')} recorded nothing, so the trace (${consumed}) is incomplete.`,
         !findings.checkedAny && `The trace (${consumed}) has too little information to check any rule.`,
-        cluster.leaders.size === 0 && `The trace (${consumed}) has no leader, so hardly any rule was checked.`,
+        cluster.leaders.size === 0 &&
+          !this.network?.hasLeader &&
+          `The trace (${consumed}) has no leader, so hardly any rule was checked.`,
       ],
       ifValid: `All ${consumed} are steps of the specification, as far as the trace records them.`,
     });
@@ -304,12 +309,10 @@ export class PartialRaftChecker {
       ...result,
       summary: [result.summary, ...remarks].join(' '),
       ...(result.verdict === 'valid' && excused.size > 0 && { caveat: 'warning' }),
-      ...(needs.length > 0 && { parts: { lead: result.summary, remarks, checked: findings.checkedInFull(), needs } }),
+      ...(needs.length > 0 && {
+        parts: { lead: result.summary, remarks, checked: findings.checkedInFull(unchecked), needs },
+      }),
     };
-  }
-
-  evidence(): TraceEvidence {
-    return this.context.findings.evidence();
   }
 
   /** Reports each received message that was never sent. The network neither forges nor changes messages (§2). */

@@ -40,10 +40,10 @@ function of(rule: Rule, ...needs: readonly (keyof typeof TRACE_REQUIREMENTS)[]):
   return { ...rule, needs: needs.map((need) => TRACE_REQUIREMENTS[need]) };
 }
 
-/** Used only for traces that the network recorded. In other traces, such a step breaks `ClientRequest`. */
+/** Used only for messages. In a node's trace, such a step breaks `ClientRequest`. */
 export const LEADER_APPEND_ONLY = of(specified('LeaderAppendOnly'), 'log');
 
-/** Used only for traces that the network recorded. It is the part of `AdvanceCommitIndex` that no variant of Raft may break. */
+/** Used only for messages. It is the part of `AdvanceCommitIndex` that no variant of Raft may break. */
 export const COMMIT_QUORUM: PartialRule = {
   name: 'CommitQuorum',
   section: '§5.3',

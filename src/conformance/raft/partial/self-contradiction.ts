@@ -110,7 +110,12 @@ function limitOf(node: RecordedEventKinds | undefined, term: Term): Term {
  * Checks a sequence of entry terms (§5.3): they must not decrease, and must not exceed `limit`, the term of the node
  * that has the entries.
  */
-function impossibleTerms(rule: PartialRule, verb: string, terms: readonly Term[], limit: Term): Finding | undefined {
+export function impossibleTerms(
+  rule: PartialRule,
+  verb: string,
+  terms: readonly Term[],
+  limit: Term,
+): Finding | undefined {
   let before = 0;
   for (const term of terms) {
     if (term === undefined) continue;

@@ -1,9 +1,9 @@
 import type { Reached } from '../../../core/contracts/coverage.js';
-import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { LogListener, LogPlace, NodeFacts } from '../../../core/contracts/message-log.js';
+import { lastSlotIn, outcomeOf, type RaftFacts, type RaftMessage } from '../../../core/history/raft/facts.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { MessageOf } from '../../quorum/raft/context.js';
 import { MESSAGE_POINTS } from './message-points.js';
 
 type Point = keyof typeof MESSAGE_POINTS;
@@ -34,7 +34,7 @@ interface Process {
   /** The last entry that it has acknowledged to that entry's own leader, or has sent as that leader. */
   held?: Entry;
   /** By sender: the delivered vote request, and the delivered AppendEntries, with the highest term. */
-  readonly asked: Map<NodeId, MessageOf<'RequestVote'>>;
+  readonly asked: Map<NodeId, RaftFacts>;
   readonly offered: Map<NodeId, number>;
 }
 
@@ -42,30 +42,24 @@ interface Process {
 const MOST_CAMPAIGNS = 64;
 
 /**
- * Counts the situations of Raft in a trace that the network recorded. It counts only those that the messages prove, so it
- * may miss some. Its memory depends only on the number of nodes and groups.
+ * Counts the situations of Raft that the messages prove, so it may miss some.
+ * Its memory depends only on the number of nodes and groups.
  */
 export class MessageCoverage {
-  private readonly groups = new Map<string, GroupCoverage>();
   private readonly reached = new Map<string, { times: number; readonly firstUs: Micros }>();
-  private nowUs: Micros = 0;
 
-  /** Each Raft group has a `file` of its own. */
-  observe(event: PartialTraceEvent): void {
-    this.nowUs = event.timeUs ?? this.nowUs;
-    getOrAdd(this.groups, event.file, () => new GroupCoverage(this.reach)).observe(event);
+  /** Follows the log of one more Raft group. */
+  ofGroup(): LogListener<RaftMessage> {
+    return new GroupCoverage((point, firstUs) => getOrAdd(this.reached, point, () => ({ times: 0, firstUs })).times++);
   }
 
   conclude(): Reached[] {
     return Object.entries(MESSAGE_POINTS).map(([key, point]) => ({ ...point, times: 0, ...this.reached.get(key) }));
   }
-
-  private readonly reach = (point: Point): void => {
-    getOrAdd(this.reached, point, () => ({ times: 0, firstUs: this.nowUs })).times++;
-  };
 }
 
-class GroupCoverage {
+class GroupCoverage implements LogListener<RaftMessage> {
+  private nowUs: Micros = 0;
   private readonly processes = new Map<NodeId, Process>();
   /** The candidates of the terms after {@link ledTerm}. */
   private readonly campaigns = new Map<number, Set<NodeId>>();
@@ -74,59 +68,65 @@ class GroupCoverage {
   /** The highest commit index that a leader has announced, with that leader's term. */
   private committed: Entry = { term: 0, index: 0 };
 
-  constructor(private readonly reach: (point: Point) => void) {}
+  constructor(private readonly onReached: (point: Point, timeUs: Micros) => void) {}
 
-  observe(event: PartialTraceEvent): void {
-    if (event.name === 'InitState') {
-      // A server that rejoins with an empty disk counts as a new server.
-      const vote = event.joinedIndex === undefined ? this.processes.get(event.node)?.vote : undefined;
-      this.processes.set(event.node, { ...newProcess(), vote: vote && { ...vote, isBeforeRestart: true } });
+  noted(node: NodeId, { started }: NodeFacts): void {
+    if (!started) return;
+    // A server that rejoins with an empty disk counts as a new server.
+    const vote = started.mayHaveForgotten ? undefined : this.processes.get(node)?.vote;
+    this.processes.set(node, { ...newProcess(), vote: vote && { ...vote, isBeforeRestart: true } });
+  }
+
+  sent(parts: readonly RaftMessage[]): void {
+    for (const message of parts) {
+      const { from, to, type, facts, sentUs, isFormer } = message;
+      if (isFormer || !showsTerm(message)) continue;
+      const own = getOrAdd(this.processes, from, newProcess);
+      this.nowUs = sentUs;
+      if (own.term === 0 && own.vote?.isBeforeRestart && own.vote.term === facts.epoch) this.reach('restartVoted');
+      own.term = Math.max(own.term, facts.epoch);
+      if (type === 'RequestVote') this.campaigned(from, own, facts);
+      else if (type === 'RequestVoteResponse') this.voted(own, to, facts);
+      else if (type === 'AppendEntries') this.offered(own, facts);
+      else if (type === 'AppendEntriesResponse') this.answered(from, own, to, facts);
+      else if (type === 'InstallSnapshot') this.reach('followerBehindSnapshot');
     }
-    if (event.name !== 'Send' && event.name !== 'Receive') return;
-    const { node, message } = event;
-    // A pre-vote promises nothing, and its term is not its sender's. Nor need that of an unknown message be.
-    if (message.type === 'Other' || ('preVote' in message && message.preVote)) return;
-    const own = getOrAdd(this.processes, node, newProcess);
-    if (event.name === 'Send') this.sent(node, own, event.to, message);
-    else this.delivered(own, event.from, message);
   }
 
-  private sent(node: NodeId, own: Process, peer: NodeId, message: PartialMessage): void {
-    const { term } = message;
-    if (own.term === 0 && own.vote?.isBeforeRestart && own.vote.term === term) this.reach('restartVoted');
-    own.term = Math.max(own.term, term);
-    if (message.type === 'RequestVote') this.campaigned(node, own, message);
-    else if (message.type === 'RequestVoteResponse') this.voted(own, peer, message);
-    else if (message.type === 'AppendEntries') this.offered(own, message);
-    else if (message.type === 'AppendEntriesResponse') this.answered(node, own, peer, message);
-    else if (message.type === 'InstallSnapshot') this.reach('followerBehindSnapshot');
+  delivered(parts: readonly RaftMessage[], { timeUs = this.nowUs }: LogPlace): void {
+    this.nowUs = timeUs;
+    for (const message of parts) if (showsTerm(message)) this.arrived(message);
   }
 
-  private campaigned(node: NodeId, own: Process, { term, lastLogIndex = Infinity }: MessageOf<'RequestVote'>): void {
+  private reach(point: Point): void {
+    this.onReached(point, this.nowUs);
+  }
+
+  private campaigned(node: NodeId, own: Process, { epoch: term, holds }: RaftFacts): void {
     if (term <= (own.vote?.term ?? 0)) return;
     own.vote = { term, candidate: node, isBeforeRestart: false };
-    if (this.committed.term < term && lastLogIndex < this.committed.index) this.reach('staleCandidate');
+    if (this.committed.term < term && (holds?.slot ?? Infinity) < this.committed.index) this.reach('staleCandidate');
     if (term > (this.ledTerm ?? 0) && this.campaigns.size < MOST_CAMPAIGNS)
       getOrAdd(this.campaigns, term, () => new Set()).add(node);
   }
 
-  private voted(own: Process, candidate: NodeId, { term, granted }: MessageOf<'RequestVoteResponse'>): void {
+  private voted(own: Process, candidate: NodeId, { epoch: term, promised, refused }: RaftFacts): void {
     const { vote, held } = own;
     const request = own.asked.get(candidate);
-    if (granted) {
+    if (promised) {
       this.reach('voteGranted');
       own.vote = { term, candidate, isBeforeRestart: false };
     }
-    if (granted !== false || !request) return;
-    if (request.term < term) this.reach('voteLowerTerm');
-    if (request.term !== term) return;
-    const { lastLogTerm = Infinity, lastLogIndex = Infinity } = request;
+    if (!refused || !request) return;
+    if (request.epoch < term) this.reach('voteLowerTerm');
+    if (request.epoch !== term) return;
+    const { epoch: lastLogTerm = Infinity, slot: lastLogIndex = Infinity } = request.holds ?? {};
     if (vote?.term === term && vote.candidate !== candidate) this.reach('voteTaken');
     else if (held && (lastLogTerm - held.term || lastLogIndex - held.index) < 0) this.reach('voteStaleLog');
   }
 
-  private offered(own: Process, message: MessageOf<'AppendEntries'>): void {
-    const { term, prevLogIndex, prevLogTerm, leaderCommit = 0, entries, lastEntries } = message;
+  private offered(own: Process, { epoch: term, holds, proposed, epochs = [], committed }: RaftFacts): void {
+    const leaderCommit = committed?.upTo ?? 0;
     if (term < own.term) return;
     const leads = own.leads?.term === term ? own.leads : this.elected(own, term);
     if (!leads.isSuperseded && term < (this.ledTerm ?? 0)) {
@@ -139,10 +139,8 @@ class GroupCoverage {
         if (own.held?.term !== term || own.held.index < index) own.held = { term, index };
       } else if (entryTerm && entryTerm < term) leads.lastFormer = Math.max(leads.lastFormer, index);
     };
-    if (prevLogIndex) note(prevLogIndex, prevLogTerm);
-    const end = endOf(message);
-    const listed = entries ?? lastEntries ?? [];
-    if (end !== undefined) for (const [at, entry] of listed.entries()) note(end - listed.length + 1 + at, entry.term);
+    if (holds?.slot) note(holds.slot, holds.epoch);
+    if (proposed?.slot !== undefined) for (const [at, epoch] of epochs.entries()) note(proposed.slot + at, epoch);
     if (leaderCommit <= this.committed.index) return;
     if (this.committed.index >= leads.firstOwn - 1) this.reach('committedOwn');
     else if (this.committed.index < leads.lastFormer && leaderCommit >= leads.firstOwn) this.reach('committedFormer');
@@ -160,8 +158,8 @@ class GroupCoverage {
     return own.leads;
   }
 
-  private answered(node: NodeId, own: Process, leader: NodeId, message: MessageOf<'AppendEntriesResponse'>): void {
-    const { term, success, matchIndex = 0 } = message;
+  private answered(node: NodeId, own: Process, leader: NodeId, facts: RaftFacts): void {
+    const [term, success, matchIndex = 0] = [facts.epoch, outcomeOf(facts), facts.accepted?.upTo];
     const offeredTerm = own.offered.get(leader);
     if (success === false && offeredTerm !== undefined && offeredTerm <= term)
       this.reach(offeredTerm < term ? 'rejectedLowerTerm' : 'rejectedLog');
@@ -177,25 +175,26 @@ class GroupCoverage {
     if (held.term < term || (held.term === term && held.index < matchIndex)) own.held = { term, index: matchIndex };
   }
 
-  private delivered(own: Process, peer: NodeId, message: PartialMessage): void {
-    const { term, type } = message;
+  private arrived({ from: peer, to, type, facts }: RaftMessage): void {
+    const { epoch: term } = facts;
+    const own = getOrAdd(this.processes, to, newProcess);
     const { vote, leads, held } = own;
     if (term < own.term) this.reach('staleMessage');
     if (type === 'RequestVote') {
-      if (term >= (own.asked.get(peer)?.term ?? 0)) own.asked.set(peer, message);
+      if (term >= (own.asked.get(peer)?.epoch ?? 0)) own.asked.set(peer, facts);
       if (term < own.term) return;
       if (own.follows === term && own.offered.get(peer) !== term) this.reach('askedInLedTerm');
       if (vote?.isBeforeRestart && vote.term === term && vote.candidate !== peer) this.reach('askedAfterRestart');
     } else if (type === 'RequestVoteResponse') {
-      if (message.granted && (term < own.term || leads?.term === term || own.follows === term)) this.reach('grantLate');
+      if (facts.promised && (term < own.term || leads?.term === term || own.follows === term)) this.reach('grantLate');
     } else if (type === 'AppendEntriesResponse') {
       if (leads?.term === own.term && term < own.term) this.reach('ackFormerTerm');
     } else if (type === 'AppendEntries') {
       own.offered.set(peer, Math.max(term, own.offered.get(peer) ?? 0));
-      const end = endOf(message);
+      const end = lastSlotIn(facts);
       if (end === undefined || term < own.term || !held || held.index <= end) return;
-      if (held.term === term && end > (message.prevLogIndex ?? end)) this.reach('outrun');
-      if ((message.leaderCommit ?? 0) > end) this.reach('commitBeyondVerified');
+      if (held.term === term && facts.carries) this.reach('outrun');
+      if ((facts.committed?.upTo ?? 0) > end) this.reach('commitBeyondVerified');
     }
   }
 }
@@ -204,11 +203,7 @@ function newProcess(): Process {
   return { term: 0, asked: new Map(), offered: new Map() };
 }
 
-/** The index of the request's last entry. Undefined if the request does not show it. */
-function endOf({
-  prevLogIndex,
-  entries,
-  entryCount = entries?.length,
-}: MessageOf<'AppendEntries'>): number | undefined {
-  return prevLogIndex === undefined || entryCount === undefined ? undefined : prevLogIndex + entryCount;
+/** The term of a pre-vote is not its sender's. Nor need that of an unknown message be. */
+function showsTerm({ type, facts }: RaftMessage): boolean {
+  return type !== 'Other' && !facts.isTentative;
 }

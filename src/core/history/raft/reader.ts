@@ -1,9 +1,11 @@
+import { type LogLine, MESSAGE_LOG_FORMAT } from '../../contracts/message-log.js';
 import { count } from '../../kernel/count.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { IgnoredCounts } from '../ignored.js';
 import { protocolStartedBy } from '../trace-vocabulary.js';
 import { EtcdTraceConverter, isEtcdLine } from './etcd.js';
+import { LogConverter } from './network-trace.js';
 import {
   isWholeEvent,
   type PartialStep,
@@ -71,6 +73,7 @@ export class TraceFileReader {
   /** File and line of the first header, for error messages. */
   private place = '';
   private readonly etcd = new EtcdTraceConverter();
+  private log: LogConverter | undefined;
 
   /** Number of {@link foreignEvents}. */
   get foreign(): number {
@@ -104,6 +107,8 @@ export class TraceFileReader {
       const what = malformed(file, line, `is not JSON (${messageOf(error)})`);
       return this.passOver(start < 0 || !/"(kind|tag|nid)"\s*:/.test(text), what);
     }
+    if (Object(json).format === MESSAGE_LOG_FORMAT) this.log = new LogConverter();
+    if (this.log) return this.logLine(this.log, json, file, line);
     if (this.format === undefined && this.header === undefined && isEtcdLine(json)) {
       this.format = 'etcd';
       this.unread = undefined;
@@ -238,6 +243,18 @@ export class TraceFileReader {
     }
     const nodes = [...new Set([...(known.nodes ?? []), ...(header.nodes ?? [])])];
     this.header = { ...known, ...(nodes.length > 0 && { nodes }) };
+  }
+
+  private logLine(log: LogConverter, json: unknown, file: string, line: number): PartialTraceEvent[] {
+    let converted: object | undefined;
+    try {
+      converted = log.convert(json as LogLine);
+    } catch {
+      throw malformed(file, line, `is not a line of ${MESSAGE_LOG_FORMAT}`);
+    }
+    const { protocol = 'raft' } = Object(converted);
+    if (protocol !== 'raft') throw malformed(file, line, `begins the messages of ${protocol}, not those of Raft`);
+    return converted ? this.ownLine(converted, file, line) : [];
   }
 
   private etcdLine(json: unknown, file: string, line: number): PartialTraceEvent[] {

@@ -1,5 +1,5 @@
-// Restates the lines of a Raft trace, or of raft-messages.ndjson, as the facts that all quorum protocols share.
-import { factsOfRaft, termsFrom } from '../../../core/history/raft/facts.js';
+// What the pictures show of Raft's messages, and of the steps in a trace.
+import type { MessageFacts } from '../../../core/contracts/message-log.js';
 import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { Statement } from './statement.js';
 
@@ -11,13 +11,23 @@ const SHOWN_FIELDS = [
   ...['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'lastIncludedIndex', 'lastIncludedTerm'],
 ];
 
-export function factsOfMessage(message: PartialMessage): Said {
-  const isTentative = 'preVote' in message && message.preVote;
-  const entries = message.type === 'AppendEntries' ? (message.entryCount ?? message.entries?.length) : undefined;
+export function factsOfMessage(message: PartialMessage, facts: MessageFacts): Said {
+  const { isTentative, carries: entries } = facts;
   const fields: Record<string, unknown> = { ...message, entries };
   const label = SHOWN_FIELDS.flatMap((name) => (fields[name] === undefined ? [] : `${name}=${fields[name]}`)).join(' ');
-  const facts = factsOfRaft(message);
-  return { type: `${message.type}${isTentative ? ' (pre-vote)' : ''}`, label, facts, isTentative };
+  return { type: `${message.type}${isTentative ? ' (pre-vote)' : ''}`, label, facts: withEntries(facts), isTentative };
+}
+
+/** The pictures tell Raft's values apart by their terms, and want a proposal of all that a request carries. */
+function withEntries(facts: MessageFacts): Said['facts'] {
+  const { holds: { slot, epoch } = {}, carries = 0, proposed, epochs = [], led, log } = facts;
+  if (slot === undefined || !(led || log)) return { ...facts, proposed: undefined };
+  const entries = [...termsFrom(slot, [epoch]), ...termsFrom(proposed?.slot ?? 0, epochs)];
+  return { ...facts, entries, proposed: led ? { slot: slot + 1, values: Array(carries).fill(0) } : undefined };
+}
+
+function termsFrom(first: number, terms: readonly (number | undefined)[]): { slot: number; epoch: number }[] {
+  return terms.flatMap((term, at) => (term && first + at > 0 ? [{ slot: first + at, epoch: term }] : []));
 }
 
 /** Undefined for a step that says nothing of logs, votes or leaders. */
@@ -59,7 +69,10 @@ export function factsOfStep(step: PartialTraceEvent): Said | undefined {
 
 function endingIn(from: number, entries: Entries): Said['facts'] {
   return {
-    entries: termsFrom(from, entries),
+    entries: termsFrom(
+      from,
+      entries.map(({ term }) => term),
+    ),
     log: { epoch: entries.at(-1)?.term ?? 0, upTo: from + entries.length - 1 },
   };
 }

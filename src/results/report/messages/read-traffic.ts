@@ -1,8 +1,10 @@
 import type { Micros } from '../../../core/kernel/units.js';
+import { stepName } from '../run-view/event-lines.js';
 import { NearestItems } from '../run-view/nearest.js';
 import { SHARE_BEFORE_FOCUS } from './close-up.js';
 import type { FocusTime, LocalStep, Message, Traffic } from './messages.js';
 import { pairArrivals } from './pair-arrivals.js';
+import { type ParsedMessage, parseMessages } from './parse-messages.js';
 import { messageOfLine, stepOfLine, type TraceLine, visitTrace } from './trace-lines.js';
 
 /** Only messages sent within this time of a moment are shown with it. */
@@ -27,16 +29,21 @@ interface Copies {
  * of different nodes may be anywhere in the file: an arrival may precede its send.
  */
 export async function readTraffic(traceFile: string, foci: readonly FocusTime[]): Promise<Traffic> {
-  const { sendings, spans } = await chooseSendings(traceFile, foci);
+  const chosen = new Sendings<TraceLine>(foci);
+  if (foci.length > 0)
+    await visitTrace(traceFile, (line) => stepName(line.text) === 'Send' && chosen.offer(line.timeUs, line));
+  const { items, spans } = chosen.finish();
+  const sendings = new Set(items.map(({ number }) => number));
   if (spans.length === 0) return { spans, messages: [], steps: [] };
   const copies = new Map<string, Copies>();
-  for (const line of sendings.values()) {
+  for (const line of items) {
     const message = messageOfLine(line);
     if (message) copies.set(keyOf(message), { message, sent: [], arrivalsUs: [] });
   }
   const steps: LocalStep[] = [];
   await visitTrace(traceFile, (line) => {
-    const { name, number, timeUs } = line;
+    const { number, timeUs } = line;
+    const name = stepName(line.text);
     const isMessage = name === 'Send' || name === 'Receive';
     const afterUs = isMessage ? LONGEST_FLIGHT_US : 0;
     if (!spans.some(({ fromUs, toUs }) => timeUs >= fromUs && timeUs <= toUs + afterUs)) return;
@@ -66,38 +73,57 @@ export async function readTraffic(traceFile: string, foci: readonly FocusTime[])
   };
 }
 
-/** Picks the messages to show. Returns the line numbers of their sends, and the time spans that they cover. */
-async function chooseSendings(
-  traceFile: string,
-  foci: readonly FocusTime[],
-): Promise<{ sendings: Map<number, TraceLine>; spans: Traffic['spans'] }> {
-  const sendings = new Map<number, TraceLine>();
-  if (foci.length === 0) return { sendings, spans: [] };
-  const sides = foci.map(({ momentUs, messages }) => ({
-    momentUs,
-    before: new NearestItems<TraceLine>(Math.round(messages * SHARE_BEFORE_FOCUS)),
-    after: new NearestItems<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE_FOCUS))),
-  }));
-  await visitTrace(traceFile, (line) => {
-    if (line.name !== 'Send') return;
-    for (const { momentUs, before, after } of sides) {
-      const distanceUs = Math.abs(line.timeUs - momentUs);
-      if (distanceUs <= NEAR_US) (line.timeUs > momentUs ? after : before).add(distanceUs, line);
-    }
-  });
-  const spans = sides.flatMap(({ momentUs, before, after }) => {
-    const lines = [...before.items(), ...after.items()];
-    for (const line of lines) sendings.set(line.number, line);
-    const times = [momentUs, ...lines.map(({ timeUs }) => timeUs)];
-    return lines.length === 0 ? [] : [{ fromUs: Math.min(...times), toUs: Math.max(...times) }];
-  });
-  return { sendings, spans };
+/** The same for a log of messages, whatever its protocol. */
+export async function readLoggedTraffic(file: string, isRaft: boolean, foci: readonly FocusTime[]): Promise<Traffic> {
+  const lines: TraceLine[] = [];
+  const isNear = ({ timeUs }: TraceLine): boolean =>
+    foci.some(({ momentUs }) => momentUs - NEAR_US <= timeUs && timeUs <= momentUs + NEAR_US + LONGEST_FLIGHT_US);
+  if (foci.length > 0) await visitTrace(file, (line) => isNear(line) && lines.push(line));
+  const chosen = new Sendings<ParsedMessage>(foci);
+  for (const each of parseMessages(lines, isRaft)) if ('sentUs' in each) chosen.offer(each.sentUs, each);
+  const { items, spans } = chosen.finish();
+  const messages = items
+    .sort((left, right) => left.id - right.id)
+    .map(({ from, to, sentUs, deliveredUs: receivedUs, type, fields, facts }) =>
+      clipped({ from, to, sentUs, receivedUs, type, content: JSON.stringify(fields ?? facts ?? {}) }),
+    );
+  return { spans, messages, steps: [] };
 }
 
-/** In a trace of the network, the arrival of entries does not repeat them, but has their request's number. */
-function keyOf({ from, to, type, content }: Copies['message']): string {
-  const number = type === 'AppendEntries' ? /"rpcNumber":(\d+)/.exec(content)?.[1] : undefined;
-  return `${from} ${to} ${number ?? content}`;
+/** Picks the messages to show. */
+class Sendings<Item> {
+  private readonly sides;
+
+  constructor(foci: readonly FocusTime[]) {
+    this.sides = foci.map(({ momentUs, messages }) => ({
+      momentUs,
+      before: new NearestItems<readonly [Micros, Item]>(Math.round(messages * SHARE_BEFORE_FOCUS)),
+      after: new NearestItems<readonly [Micros, Item]>(Math.round(messages * (1 - SHARE_BEFORE_FOCUS))),
+    }));
+  }
+
+  offer(timeUs: Micros, item: Item): void {
+    for (const { momentUs, before, after } of this.sides) {
+      const distanceUs = Math.abs(timeUs - momentUs);
+      if (distanceUs <= NEAR_US) (timeUs > momentUs ? after : before).add(distanceUs, [timeUs, item]);
+    }
+  }
+
+  /** Those that were picked, and the time spans that they cover. */
+  finish(): { items: Item[]; spans: Traffic['spans'] } {
+    const items = new Set<Item>();
+    const spans = this.sides.flatMap(({ momentUs, before, after }) => {
+      const picked = [...before.items(), ...after.items()];
+      for (const [, item] of picked) items.add(item);
+      const times = [momentUs, ...picked.map(([timeUs]) => timeUs)];
+      return picked.length === 0 ? [] : [{ fromUs: Math.min(...times), toUs: Math.max(...times) }];
+    });
+    return { items: [...items], spans };
+  }
+}
+
+function keyOf({ from, to, content }: Copies['message']): string {
+  return `${from} ${to} ${content}`;
 }
 
 function clipped<Item extends { readonly content: string }>(item: Item): Item {

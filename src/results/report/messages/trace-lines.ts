@@ -6,22 +6,20 @@ import { readLineBatches } from '../../../core/reading/line-reader.js';
 import { stepName } from '../run-view/event-lines.js';
 import type { LocalStep, Message } from './messages.js';
 
-/** A line of a trace, with the fields that can be extracted without parsing it. */
+/** A line of a trace or of a log of messages, with the fields that can be extracted without parsing it. */
 export interface TraceLine {
   readonly text: string;
   readonly number: number;
   readonly timeUs: Micros;
-  /** The step's name. */
-  readonly name: string;
 }
 
-/** Visits the lines of a trace, as far as it can be read. */
+/** Visits the lines of such a file, as far as it can be read. */
 export async function visitTrace(file: string, visit: (line: TraceLine) => void): Promise<void> {
   try {
     for await (const lines of readLineBatches(file)) {
       for (const { text, number } of lines) {
-        const time = /"timeUs":(\d+)/.exec(text)?.[1];
-        if (time !== undefined) visit({ text, number, timeUs: Number(time), name: stepName(text) });
+        const time = /"(?:time|sent)Us":(\d+)/.exec(text)?.[1];
+        if (time !== undefined) visit({ text, number, timeUs: Number(time) });
       }
     }
   } catch (error) {
@@ -51,7 +49,7 @@ export function stepOfLine(line: TraceLine): LocalStep | undefined {
   const event = eventOn(line);
   if (!event) return undefined;
   const { kind: _, name: __, timeUs, node, ...rest } = event;
-  return { node, timeUs, name: line.name, content: JSON.stringify(rest) };
+  return { node, timeUs, name: stepName(line.text), content: JSON.stringify(rest) };
 }
 
 function eventOn({ text }: TraceLine): TraceEvent | undefined {

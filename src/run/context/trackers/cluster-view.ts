@@ -1,6 +1,7 @@
+import type { Said } from '../../../core/contracts/message-log.js';
 import { PROTOCOL_TRAITS, type ProtocolTraits } from '../../../core/contracts/protocol-traits.js';
-import type { FactMessage, QuorumProtocol } from '../../../core/contracts/quorum-facts.js';
-import type { PartialMessage } from '../../../core/history/raft/schema.js';
+import type { QuorumProtocol } from '../../../core/contracts/quorum-facts.js';
+import type { RaftSaid } from '../../../core/history/raft/facts.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Link } from '../../../core/ports/faults.js';
@@ -186,19 +187,13 @@ export class GroupWire implements RaftWire {
     this.group = this.lastWithEntries;
   }
 
-  note(message: PartialMessage, group?: string): void {
-    this.add(ofRaft(message), group);
-  }
-
-  noteFacts(message: FactMessage): void {
-    const { epoch, instance, proposed } = message.facts ?? {};
-    const [name, slot] = [instance?.toString(), proposed?.slot];
+  note(said: Said): void {
+    const { epoch, instance, proposed } = said.facts ?? {};
+    const [name, slot] = [instance?.toString(), this.protocol && proposed?.slot];
     if (slot !== undefined && this.onlySlots && getOrAdd(this.onlySlots, name, () => slot) !== slot)
       this.onlySlots = undefined;
-    this.add(ofFacts(message, this.epochs), name ?? (epoch === undefined ? this.group : undefined));
-  }
-
-  private add(message: StepMessage, group: string | undefined): void {
+    const message = this.protocol ? ofFacts(said, this.epochs) : ofRaft(said as RaftSaid);
+    const group = name ?? (epoch === undefined && this.protocol ? this.group : undefined);
     const { entries = 0 } = message;
     if (entries > 0) this.lastWithEntries = group;
     this.entriesSent += entries;

@@ -1,7 +1,8 @@
 // Turns the facts of a message, whatever its protocol, into what the steps know of it.
-import { compareEpochs, type Epoch, type FactMessage, type QuorumFacts } from '../../../core/contracts/quorum-facts.js';
-import { factsOfRaft } from '../../../core/history/raft/facts.js';
-import type { PartialMessage } from '../../../core/history/raft/schema.js';
+
+import type { Said } from '../../../core/contracts/message-log.js';
+import { compareEpochs, type Epoch, type QuorumFacts } from '../../../core/contracts/quorum-facts.js';
+import { answeredSlotOf, outcomeOf, type RaftSaid } from '../../../core/history/raft/facts.js';
 import { NO_TERM, type StepMessage } from '../../../core/ports/message-patterns.js';
 
 /** Gives each epoch a number above 0 that keeps their order. One that shows late gets a fraction. */
@@ -34,7 +35,7 @@ function stepMessageOf(facts: QuorumFacts<number>, term: number): StepMessage {
   return facts.refused ? { ...answer, success: false } : { ...base, kind: 'Other', lastIndex: log?.upTo };
 }
 
-export function ofFacts({ type, facts = {} }: FactMessage, numbers: EpochNumbers): StepMessage {
+export function ofFacts({ type, facts = {} }: Said, numbers: EpochNumbers): StepMessage {
   const message = { ...stepMessageOf(facts, facts.epoch === undefined ? NO_TERM : numbers.of(facts.epoch)), type };
   const { kind, term } = message;
   // A message with nothing but an epoch answers a heartbeat.
@@ -42,22 +43,19 @@ export function ofFacts({ type, facts = {} }: FactMessage, numbers: EpochNumbers
   return isBare ? { type, term, kind: 'AppendEntriesResponse', index: 0 } : message;
 }
 
-export function ofRaft(message: PartialMessage): StepMessage {
-  const kind = ('preVote' in message && message.preVote && PRE_VOTES[message.type]) || message.type;
-  return { ...stepMessageOf(factsOfRaft(message), message.term), kind, ...beyondFacts(message) };
-}
+const PRE_VOTES: Partial<Record<string, StepMessage['kind']>> = {
+  RequestVote: 'PreVote',
+  RequestVoteResponse: 'PreVoteResponse',
+};
 
-const PRE_VOTES = { RequestVote: 'PreVote', RequestVoteResponse: 'PreVoteResponse' } as const;
-
-/** Facts state only what is sure. Raft's steps also go by a message of which Assay could read only some fields. */
-function beyondFacts(message: PartialMessage): Partial<StepMessage> | undefined {
-  if (message.type === 'RequestVote') return { lastIndex: message.lastLogIndex, lastTerm: message.lastLogTerm };
-  if (message.type === 'RequestVoteResponse') return { granted: 'granted' in message && message.granted !== false };
-  if (message.type === 'AppendEntries') return { entries: message.entryCount ?? message.entries?.length ?? 0 };
-  if (message.type === 'AppendEntriesResponse')
-    return { success: message.success, index: message.success === false ? undefined : message.matchIndex };
+/** Raft's steps also go by a message of which Assay could read only some fields. */
+export function ofRaft({ type, facts }: RaftSaid): StepMessage {
+  const { epoch: term, holds: { slot, epoch } = {}, carries: entries = 0, isTentative, committed } = facts;
+  const kind = (isTentative && PRE_VOTES[type]) || type;
+  if (facts.asked) return { kind, term, lastIndex: slot, lastTerm: epoch };
+  if (type === 'RequestVoteResponse') return { kind, term, success: outcomeOf(facts), granted: !facts.refused };
+  if (!facts.led) return { kind, term, success: outcomeOf(facts), index: answeredSlotOf(facts) };
   // A snapshot fits any log, so no entry precedes it.
-  if (message.type === 'InstallSnapshot') return { previous: undefined };
-  const isRefused = 'installed' in message && !message.installed;
-  return 'lastIncludedIndex' in message && !isRefused ? { index: message.lastIncludedIndex } : undefined;
+  const previous = type === 'InstallSnapshot' ? undefined : (slot ?? 0);
+  return { kind, term, commit: committed?.upTo, previous, entries, index: slot === undefined ? 0 : slot + entries };
 }

@@ -4,10 +4,9 @@ import type { FactLines } from '../../../core/contracts/quorum-facts.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { decoderOf } from '../../../systems/decoders/formats.js';
 import { draftFacts, type Sample } from '../../../systems/messages/facts/draft.js';
 import { keysOf } from '../../../systems/messages/facts/fact-lines.js';
-import { FactReader } from '../../../systems/messages/facts/translation.js';
+import { readerOf } from '../../../systems/messages/reader-of.js';
 import { ok, type StepResult, warning } from './step.js';
 
 const MANUAL = '`assay docs quorum-protocols`';
@@ -23,10 +22,10 @@ export interface RecordedTraffic {
 /** The verdict, and the first message of each type that has no sure facts. */
 function read(given: PeerMessages & { readonly facts: FactLines }, { nodes, traffic, ports }: RecordedTraffic) {
   const samples = new Map<string, Sample>();
-  const reader = new FactReader(given, {
+  const reader = readerOf(given, {
+    system: '',
     nodes,
-    decoder: decoderOf(given),
-    ports: given.ports === 'all' ? [] : (given.ports ?? ports),
+    ports,
     mayHaveForgotten: () => true,
     onUnknown: (type, sample) => samples.size < MOST_TYPES && !samples.has(type) && samples.set(type, sample),
   });

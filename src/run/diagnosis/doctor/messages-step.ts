@@ -14,6 +14,7 @@ import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { decoderOf } from '../../../systems/decoders/formats.js';
 import { grpcMessages } from '../../../systems/decoders/grpc-messages.js';
+import type { PeerReader } from '../../../systems/messages/peer-reader.js';
 import type { Doubt } from '../../../systems/messages/raft/doubts.js';
 import { namesInType } from '../../../systems/messages/raft/fields.js';
 import {
@@ -24,8 +25,8 @@ import {
   sourceOf,
   withLines,
 } from '../../../systems/messages/raft/mapping.js';
-import { PeerReader } from '../../../systems/messages/raft/translation.js';
 import { Translator } from '../../../systems/messages/raft/translator.js';
+import { readerOf } from '../../../systems/messages/reader-of.js';
 import { fileOf, isUsersPlugin } from '../../catalogue/plugin-files.js';
 import type { RunPlan } from '../../plan/plan-run.js';
 import { checkFacts, type RecordedTraffic, suggestFacts } from './facts-advice.js';
@@ -207,7 +208,8 @@ export class MessagesStep {
   private read(given: PeerMessages): Reading {
     const nodes = nodeIdsOfRun(this.plan.options);
     const types = new Map<string, SeenType>();
-    let reader: PeerReader;
+    let reader: PeerReader<unknown>;
+    const doubts: Doubt[] = [];
     try {
       const mapping = mappingOf(given, this.plan.system.name);
       const [decode, { names, types: kinds }] = [decoderOf(given), new Translator(nodes, mapping, true)];
@@ -227,8 +229,16 @@ export class MessagesStep {
           return messages;
         };
       };
-      const ports = given.ports === 'all' ? [] : (given.ports ?? this.usualPorts ?? []);
-      reader = new PeerReader({ nodes, decoder, mapping, ports, mayHaveForgotten: () => true });
+      reader = readerOf(
+        { ...given, decoder },
+        {
+          system: this.plan.system.name,
+          nodes,
+          ports: this.usualPorts ?? [],
+          mayHaveForgotten: () => true,
+          onDoubts: (all) => doubts.push(...all.filter(({ isAdvised }) => isAdvised)),
+        },
+      );
     } catch (error) {
       return {
         given,
@@ -240,9 +250,9 @@ export class MessagesStep {
       };
     }
     for (const [timeUs, traffic] of this.traffic) reader.observe(timeUs, traffic);
-    const { check, doubts } = reader.examine();
+    const check = reader.conclude();
     const [judged, unread] = [Number(check.facts.judged), check.facts['not read']?.toString()];
-    return { given, types, judged, unread, doubts: doubts.filter(({ isAdvised }) => isAdvised) };
+    return { given, types, judged, unread, doubts };
   }
 }
 

@@ -1,7 +1,6 @@
 import { readOrUpdateOf } from '../../../checkers/liveness/availability.js';
 import type { CheckResult } from '../../../core/contracts/checker.js';
-import type { Micros } from '../../../core/kernel/units.js';
-import type { Link } from '../../../core/ports/faults.js';
+import { type RaftMessage, raftFieldsOf } from '../../../core/history/raft/facts.js';
 import { operationName } from '../../../core/ports/file-operations.js';
 import type { RunContext } from '../../context/run-context.js';
 import type { CueWaiter } from '../../context/trackers/cues.js';
@@ -12,8 +11,12 @@ export function addNodeCues({ plan, hooks, cues, commands, avoided }: RunContext
   const awaits = (...some: readonly Cue[]): boolean => plan.nemeses.some(({ cue }) => cue && some.includes(cue));
   if (awaits('message', 'join', ...DISK_CUES)) hooks.add({ onSend: (_, link, sent) => cues.sent(link, sent) });
   if (plan.nemeses.some(({ type }) => type !== undefined)) {
-    const onTyped = (_: Micros, { from }: Link, sent: unknown): void => cues.sentTyped(from, sent);
-    hooks.add(plan.system.peerMessages?.(plan.systemOptions) ? { onPeerMessage: onTyped } : { onSend: onTyped });
+    const given = plan.system.peerMessages?.(plan.systemOptions);
+    if (given)
+      hooks.add({
+        onPeerMessage: (sent) => cues.sentTyped(sent.from, given.facts ? sent : raftFieldsOf(sent as RaftMessage)),
+      });
+    else hooks.add({ onSend: (_, { from }, sent) => cues.sentTyped(from, sent) });
     hooks.add({ explain: (checks) => checks.map((check) => withMissedTypes(check, cues)) });
   }
   if (awaits(...DISK_CUES))

@@ -1,19 +1,17 @@
 import { RunFileWriter } from '../../../backends/lines/saved-files.js';
 import { SERVER_LOGS_CHECK } from '../../../conformance/server-logs.js';
 import { peerPortsOfSystem } from '../../../core/contracts/node-traits.js';
+import { protocolOf } from '../../../core/contracts/peer-messages.js';
 import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
 import { QUORUM_MESSAGES } from '../../../core/contracts/quorum-properties.js';
 import { type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../../core/ports/faults.js';
-import { decoderOf } from '../../../systems/decoders/formats.js';
-import { FactReader } from '../../../systems/messages/facts/translation.js';
-import { mappingOf } from '../../../systems/messages/raft/mapping.js';
-import { PeerReader } from '../../../systems/messages/raft/translation.js';
+import { readerOf } from '../../../systems/messages/reader-of.js';
 import type { RunContext } from '../../context/run-context.js';
 
-/** The most that the traces of all Raft groups take in a run's folder. */
+/** The most that the logs of all groups take in a run's folder. */
 const MOST_SAVED_BYTES = 256 * 2 ** 20;
 
 /** A time in which the nodes may start without something that they had stored. */
@@ -29,6 +27,7 @@ export function addPeerMessages(run: RunContext): void {
   const { system, systemOptions, options } = plan;
   const given = system.peerMessages?.(systemOptions);
   if (!given) return;
+  const protocol = protocolOf(given) ?? 'raft';
   const nodes = nodeIdsOfRun(options);
   const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};
   const saved = new RunFileWriter({ folder: folder?.path, onWriteError: run.keepWriteError }, MOST_SAVED_BYTES);
@@ -36,15 +35,14 @@ export function addPeerMessages(run: RunContext): void {
   const syncs = hasGuests && durable && !weaknesses.power ? new Map<NodeId, number>() : undefined;
   const forgetting = new Map<number, Forgetting>();
   const badDisks = new Set<NodeId>();
-  const ports = given.ports ?? peerPortsOfSystem(system);
   const { shows } = options.schedule ?? {};
   let hasSpoiltBytes = false;
   let loadUs = Number.POSITIVE_INFINITY;
 
-  const shared = {
+  const reader = readerOf(given, {
+    system: system.name,
     nodes,
-    decoder: decoderOf(given),
-    ports: ports === 'all' ? [] : ports,
+    ports: peerPortsOfSystem(system),
     save: folder && ((file: string, line: string) => saved.add(file, line)),
     votersAt: run.voters.at,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
@@ -56,25 +54,12 @@ export function addPeerMessages(run: RunContext): void {
       [...forgetting.values()].some(
         (each) => each.nodes.includes(node) && each.fromUs <= timeUs && timeUs <= each.toUs,
       ),
-  };
+    mayHaveFailedWrite: (node) => badDisks.has(node),
+    storedRule: shows && [RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(shows.checker) ? shows.rule : undefined,
+    raftWire: run.raftWire,
+    onMessage: (message) => hooks.emit('onPeerMessage', message, protocol),
+  });
   const checker = given.facts ? QUORUM_MESSAGES : RAFT_MESSAGES;
-  const reader = given.facts
-    ? new FactReader(given, {
-        ...shared,
-        onMessage(message) {
-          run.raftWire?.noteFacts(message);
-          hooks.emit('onPeerMessage', message.sentUs, message, message);
-        },
-      })
-    : new PeerReader({
-        ...shared,
-        mapping: mappingOf(given, system.name),
-        raftWire: run.raftWire,
-        cannotShow: given.cannotShow,
-        mayHaveFailedWrite: (node) => badDisks.has(node),
-        storedRule: shows && [RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(shows.checker) ? shows.rule : undefined,
-        onMessage: (timeUs, link, message) => hooks.emit('onPeerMessage', timeUs, link, message),
-      });
   const makesForget = (fault: Fault): boolean =>
     fault.kind === 'remove-member'
       ? fault.wipe === true || system.returnsEmpty === true

@@ -18,8 +18,10 @@ export function addRecoveryFromPeers(run: RunContext): void {
     onFault({ id, phase }) {
       if (phase === 'heal') striking.delete(id);
     },
-    onPeerMessage(timeUs, { from: node }, message) {
-      const { promised, accepted, led, proposed, isGuess } = ('facts' in message && message.facts) || {};
+    onPeerMessage({ from: node, sentUs: timeUs, facts = {} }, protocol) {
+      // A follower of Raft acknowledges each part of the log while it catches up.
+      if (protocol === 'raft') return;
+      const { promised, accepted, led, proposed, isGuess } = facts;
       if (isGuess || !(promised || accepted || (led ?? proposed))) return;
       if ([...striking.values()].some((nodes) => nodes.includes(node)) || !faulty.release(node)) return;
       const text = `${node} has recovered from its peers`;

@@ -8,9 +8,11 @@ import {
   type PartialTraceEvent,
   parseTraceLine,
   raftTraceSpecification,
+  TRACE_FORMAT,
+  type TraceHeader,
   type Wires,
 } from 'assay/plugin';
-import { TraceFile } from '../../messages/line-file.js';
+import { LineFile } from '../../messages/line-file.js';
 import { isDeeperThan } from '../lines.js';
 import type { Observer } from '../observer.js';
 
@@ -27,7 +29,8 @@ const SHOWN_CHARACTERS = 200;
  * so the steps are buffered until then, up to the file's size limit.
  */
 export class StdoutStepChecker implements Observer {
-  private readonly file: TraceFile;
+  private readonly header: TraceHeader;
+  private readonly file: LineFile<object>;
   private readonly events: PartialTraceEvent[] = [];
   /** The start time of each process that has not written a step yet. */
   private readonly starts = new Map<NodeId, Micros>();
@@ -40,7 +43,8 @@ export class StdoutStepChecker implements Observer {
     save: Wires['save'],
     private readonly isDurable: boolean,
   ) {
-    this.file = new TraceFile(STEP_TRACE, { nodes }, save);
+    this.header = { kind: 'header', format: TRACE_FORMAT, protocol: 'raft', nodes };
+    this.file = new LineFile<object>(STEP_TRACE, this.header, save);
   }
 
   started(timeUs: Micros, node: NodeId): void {
@@ -62,9 +66,13 @@ export class StdoutStepChecker implements Observer {
     // cause.
     const startedUs = this.starts.get(node);
     this.starts.delete(node);
-    if (startedUs !== undefined && step.name !== 'InitState')
-      this.events.push(this.file.add(startedUs, node, { name: 'InitState' }));
-    this.events.push(this.file.add(timeUs, node, step));
+    if (startedUs !== undefined && step.name !== 'InitState') this.add(startedUs, node, { name: 'InitState' });
+    this.add(timeUs, node, step);
+  }
+
+  private add(timeUs: Micros, node: NodeId, step: PartialStep): void {
+    const event = { kind: 'trace', timeUs, node, ...step };
+    this.events.push(Object.assign(event, { file: STEP_TRACE, line: this.file.add(event) }));
   }
 
   conclude(): CheckResult | undefined {
@@ -78,7 +86,7 @@ export class StdoutStepChecker implements Observer {
     const survey = raftTraceSpecification.survey();
     for (const event of events) survey.note(event);
     survey.finish({
-      header: file.header,
+      header: this.header,
       hidesMessages: false,
       doubtful: [],
       inRunTime: true,

@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type { NamedMessage } from '../../../core/contracts/peer-messages.js';
 import type { FactLines, LineContext, QuorumFacts } from '../../../core/contracts/quorum-facts.js';
 import { messageOf } from '../../../core/kernel/errors.js';
-import { UnreadableTraffic } from '../peer-reader.js';
 import { digestOf } from '../../decoders/digest.js';
 import { FULL_TYPE, isRecord } from '../../decoders/named.js';
+import { UnreadableTraffic } from '../peer-reader.js';
 import { inspected, wholeNumberIn } from '../raft/fields.js';
 
 const WHOLE = 'must be a whole number below 2^53';

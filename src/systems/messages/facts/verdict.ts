@@ -1,8 +1,9 @@
 import type { QuorumFinding } from '../../../conformance/quorum/context.js';
 import type { QuorumJudge } from '../../../conformance/quorum/judge.js';
-import { type Anomaly, type CheckResult, markedIn, notChecked } from '../../../core/contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../../core/contracts/checker.js';
+import type { FactMessage } from '../../../core/contracts/message-log.js';
 import type { JudgedProperty } from '../../../core/contracts/property.js';
-import type { FactMessage, QuorumProtocol } from '../../../core/contracts/quorum-facts.js';
+import type { QuorumProtocol } from '../../../core/contracts/quorum-facts.js';
 import {
   describeFacts,
   QUORUM_MESSAGES,
@@ -15,6 +16,7 @@ import {
 import { count, enumerated } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { Unread } from '../peer-reader.js';
+import { verdictOnMessages } from '../verdict.js';
 
 interface Reading {
   readonly judge: QuorumJudge;
@@ -55,36 +57,23 @@ export function verdictOnFacts(reading: Reading): CheckResult {
   const wayOut = 'give each a line in the `facts` of `peerMessages`';
   const unknown = unknownTypes.length > 0 ? `unknown or guessed: ${unknownTypes.join(', ')}; ${wayOut}` : undefined;
   const unread = reading.unread ?? (judged === 0 ? { why: `no message had sure facts (${unknown})` } : undefined);
-  const anomalies = findings.filter(({ place }) => !place).map((finding) => anomalyOf(finding, reading));
-  const warnings = findings.filter(({ place }) => place).map((finding) => anomalyOf(finding, reading));
-  const base = {
+  const leads = findings.filter(({ place }) => place).map((finding) => anomalyOf(finding, reading));
+  const [{ fromUs: timeUs = 0, nodes: [node] = [] } = {}] = leads;
+  return verdictOnMessages({
     checker: QUORUM_MESSAGES,
+    protocol: words.protocol,
+    judged: count(judged, 'message'),
     facts: {
       ...reading.facts,
       ...(unknown && { 'other types': unknownTypes.join(', ') }),
       ...(unread && { 'not read': unread.why }),
     },
     properties: QUORUM_RULES.map((rule) => judgedProperty(rule, reading, unread?.why, unknown)),
-    anomalies,
-    ...markedIn([{ marked: warnings.map((warning) => ({ ...warning, reason: 'no-safety-property' })) }]),
-  };
-  const [first] = anomalies;
-  if (first) {
-    const summary = `The messages show a violation of ${words.protocol} (${anomalies.map(({ kind }) => kind).join(', ')}): ${first.title}.`;
-    return { ...base, verdict: 'invalid', summary };
-  }
-  if (unread) {
-    const { caveat, ...result } = notChecked(unread.why);
-    return unread.isByAssay
-      ? { ...base, ...result, caveat }
-      : { ...base, ...result, verdict: 'unknown', reason: 'undecided' };
-  }
-  const summary = [
-    ...warnings.map(({ kind, title }) => `Departure from ${kind}: ${title}.`),
-    `${count(judged, 'message')} break no safety property of ${words.protocol}.`,
-  ].join(' ');
-  const [{ fromUs: timeUs = 0, nodes: [node] = [] } = {}] = warnings;
-  return { ...base, verdict: 'valid', summary, ...(node && { caveat: 'warning', suspect: { timeUs, node } }) };
+    violations: findings.filter(({ place }) => !place).map((finding) => anomalyOf(finding, reading)),
+    leads,
+    unread,
+    ...(node && { suspect: { timeUs, node } }),
+  });
 }
 
 /** What Assay has had to assume in checking a rule. */
@@ -133,7 +122,7 @@ function anomalyOf(
     title,
     story: [...events.map(([timeUs, what]) => `${showTime(timeUs)}: ${what}.`), conclusion],
     operations: [],
-    messages: { protocol, ids: messages.flatMap(({ id }) => id ?? []) },
+    messages: { protocol, ids: messages.map(({ id }) => id) },
     nodes: [...new Set([from, to, ...messages.map((message) => message.from)])],
     fromUs: sentUs,
     toUs: sentUs,

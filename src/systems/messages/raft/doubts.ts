@@ -1,6 +1,6 @@
 import { count, enumerated, type Micros } from 'assay/plugin';
+import type { Allowance } from '../../../conformance/quorum/raft/context.js';
 import { MESSAGE_PROPERTIES, type MessageProperty, type PeerMessages } from '../../../core/contracts/peer-messages.js';
-import type { Allowance } from '../../../core/contracts/trace-specification.js';
 import { namesInType, requestOfAnswer } from './fields.js';
 import { type NameMapping, withLines } from './mapping.js';
 import type { RaftGroup } from './raft-group.js';
@@ -74,7 +74,7 @@ export function doubtsOf(reading: Reading, settings: DoubtSettings): Doubt[] {
 
 /** The fields that no group has shown under a name that Assay knows. */
 function ofFields(groups: readonly RaftGroup[]): Doubt[] {
-  const lacksIndexes = groups.some(({ trace }) => trace.evidence().allowed.has('acknowledgements'));
+  const lacksIndexes = groups.some(({ judge }) => judge.allowed.has('acknowledgements'));
   const missing = groups.flatMap(({ translator }) => translator.unmapped.missing());
   return missing.flatMap((absence): Doubt | [] => {
     const { kind, field, candidates } = absence;
@@ -123,8 +123,8 @@ function lineForSnapshots(types: readonly string[], translator: Translator): Nam
   return ofSnapshots.length > 0 ? withLines({}, ofSnapshots) : types.length > 0 ? { ignore: [...types] } : undefined;
 }
 
-function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: RaftGroup): Doubt[] {
-  const { allowed, broken } = trace.evidence();
+function ofGroup({ translator, judge, tally, snapshots, settings, voters }: RaftGroup): Doubt[] {
+  const { allowed, unsynced, findings } = judge;
   const needs = (allowance: Allowance): boolean => allowed.has(allowance);
   const doubts: Doubt[] = [];
   const add = (applies: unknown, property: MessageProperty, cause: string, more?: Partial<Doubt>): void => {
@@ -145,7 +145,7 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
     );
   }
   add(needs('acknowledgements'), 'CommitQuorum', 'a commit rests on an answer whose outcome or index is unknown');
-  const isOutside = voters.mayBeFewer && voters.electors.size < trace.nodes.length;
+  const isOutside = voters.mayBeFewer && voters.electors.size < settings.nodes.length;
   add(
     needs('voters'),
     'CommitQuorum',
@@ -159,15 +159,15 @@ function ofGroup({ translator, trace, tally, snapshots, unsynced, voters }: Raft
   const commit = Object.assign((all: number) => Math.ceil(all / 2), {
     toString: () => '(voters) => Math.ceil(voters / 2)',
   });
-  add(broken.CommitByHalf, 'CommitQuorum', 'half may commit by design', {
+  add(findings.violations.byRule().CommitByHalf, 'CommitQuorum', 'half may commit by design', {
     line: { quorums: { commit } },
     isAdvised: true,
   });
-  add(unsynced.found.has('acknowledgement'), 'CommitQuorum', 'a node acknowledged entries that it had not synced');
-  add(unsynced.found.has('vote'), 'VoteOnce', 'a node voted without a sync');
+  add(unsynced.has('acknowledgement'), 'CommitQuorum', 'a node acknowledged entries that it had not synced');
+  add(unsynced.has('vote'), 'VoteOnce', 'a node voted without a sync');
   add(needs('forgotten-vote'), 'VoteOnce', 'a node voted again in a term after it may have lost its disk');
   add(
-    trace.conclude().marked?.some(({ kind }) => kind === 'VoteOnce'),
+    findings.marked().some(({ kind }) => kind === 'VoteOnce'),
     'VoteOnce',
     'a node that need not keep its state voted again after a restart',
   );

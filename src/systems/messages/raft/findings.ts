@@ -45,13 +45,12 @@ export function findingsOf(reading: Reading, doubts: readonly Doubt[], settings:
   const { ofServers } = reading.settings;
   const isVariant = (rule: string): boolean => doubts.some(({ excuses }) => excuses?.includes(rule));
   const findings = { violations: [] as Anomaly[], leads: [] as Anomaly[], total: 0, voided: 0 };
-  for (const { name, trace, unsynced, campaignsUs } of reading.groups.values()) {
-    for (const [rule, times] of Object.entries(trace.evidence().broken))
+  for (const { name, judge, campaignsUs } of reading.groups.values()) {
+    for (const [rule, times] of Object.entries(judge.findings.violations.byRule()))
       findings[isVoid(rule, doubts) ? 'voided' : 'total'] += times;
-    const unsyncedAnswers = [...unsynced.found.values()];
-    const { anomalies, marked = [] } = trace.conclude();
-    findings.total += unsyncedAnswers.length + marked.length;
-    for (const found of [...anomalies, ...unsyncedAnswers]) {
+    const unsyncedAnswers = [...judge.unsynced.values()];
+    findings.total += unsyncedAnswers.length + judge.findings.marked().length;
+    for (const found of [...judge.findings.violations.anomalies(), ...unsyncedAnswers]) {
       const { kind } = found;
       if (isVoid(kind, doubts, found.toUs)) continue;
       const anomaly = name === undefined ? found : { ...found, title: `in group ${name}, ${found.title}` };

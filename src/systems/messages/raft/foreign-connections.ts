@@ -1,5 +1,6 @@
-import { enumerated, type Link, type Micros, type NodeId, type PartialMessage } from 'assay/plugin';
+import { enumerated, type Micros, type NodeId } from 'assay/plugin';
 import { MESSAGE_PROPERTIES } from '../../../core/contracts/peer-messages.js';
+import type { RaftMessage } from '../../../core/history/raft/facts.js';
 import type { Doubt } from './doubts.js';
 
 /** The findings that a missed message could explain. */
@@ -37,14 +38,14 @@ export class ForeignConnections {
   }
 
   /** Notes one of Raft's messages. If that shows that a skipped connection was Raft's, returns why it was skipped. */
-  noteMessage(opening: string, { from, to }: Link, message: PartialMessage): string | undefined {
+  noteMessage(opening: string, { from, to, type, facts }: RaftMessage): string | undefined {
     this.ofRaft.add(opening);
     this.heard.add(from);
-    if (message.type === 'AppendEntries' && (message.entryCount ?? message.entries?.length)) {
+    if (facts.carries) {
       this.replicating.add(from);
       this.receivers.add(to);
     }
-    if (message.type === 'AppendEntriesResponse' && this.receivers.has(from)) this.replicating.add(from);
+    if (type === 'AppendEntriesResponse' && this.receivers.has(from)) this.replicating.add(from);
     return this.foreign.get(opening);
   }
 

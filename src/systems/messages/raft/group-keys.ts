@@ -39,10 +39,10 @@ export class GroupKey {
     if (this.field === 'port') return textOf(port);
     const isOfType = this.path.names[0] === 'type';
     const own = fields && !(request && isOfType) ? textOf(this.path.read(fields)) : '';
-    if (request?.envelope === undefined) return own;
+    if (request?.body === undefined) return own;
     this.isInAnswers ||= own !== '';
     if (this.differsInAnswer) return own;
-    const asked = textOf(this.path.read(this.names.unwrap(request.envelope.body)));
+    const asked = textOf(this.path.read(this.names.unwrap(request.body)));
     this.differsInAnswer = this.isInAnswers && own !== asked;
     return this.isInAnswers ? own : asked;
   }

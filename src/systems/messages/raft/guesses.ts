@@ -1,6 +1,7 @@
 import { enumerated, type PartialMessage } from 'assay/plugin';
 import { MESSAGE_PROPERTIES } from '../../../core/contracts/peer-messages.js';
 import { isObject } from '../../maelstrom/lines.js';
+import { LEAST_VOTERS } from '../voters.js';
 import { type Doubt, OF_LOGS } from './doubts.js';
 import { FieldPath, type Fields, namesInType, normalizeName } from './fields.js';
 import { GroupCandidate, GroupKey, newPart, notePart, textOf } from './group-keys.js';
@@ -8,7 +9,6 @@ import type { NameMapping } from './mapping.js';
 import { PreVoteCandidate } from './pre-vote-flags.js';
 import type { Reading } from './reading.js';
 import type { Written } from './traffic.js';
-import { LEAST_VOTERS } from '../voters.js';
 
 const MOST = { fields: 1000, depth: 5, guesses: 3 };
 
@@ -39,8 +39,7 @@ export class Guesses {
   observe(written: Written, fields: Fields | undefined, message: PartialMessage): void {
     const { type, term } = message;
     const isRequest = type === 'RequestVote' || type === 'AppendEntries';
-    const isSnapshot =
-      type === 'InstallSnapshot' || (type === 'Other' && /snap/i.test(String(written.envelope?.body.type)));
+    const isSnapshot = type === 'InstallSnapshot' || (type === 'Other' && /snap/i.test(String(written.body?.type)));
     if (isSnapshot) this.snapshots.add(`${written.link.from} ${written.link.to}`);
     const isPreVote = 'preVote' in message && message.preVote === true;
     this.hasPreVotes ||= isPreVote;
@@ -128,9 +127,9 @@ export class Guesses {
     return [{ properties: ['CommitQuorum'], cause, line: { voters }, reading: { voters }, isLikely: false }];
   }
 
-  private discover({ envelope, port }: Written, kind: 'RequestVote' | 'AppendEntries'): void {
+  private discover({ body, port }: Written, kind: 'RequestVote' | 'AppendEntries'): void {
     if (port !== undefined) this.add('port', false);
-    if (envelope === undefined || this.fields.size > MOST.fields) return;
+    if (body === undefined || this.fields.size > MOST.fields) return;
     const visit = (object: Readonly<Record<string, unknown>>, prefix: string, depth: number): void => {
       for (const name in object) {
         const value = object[name];
@@ -142,8 +141,8 @@ export class Guesses {
           this.add(prefix + name, kind === 'RequestVote' && name !== 'transfer');
       }
     };
-    visit(envelope.body, '', 1);
-    const { type } = envelope.body;
+    visit(body, '', 1);
+    const { type } = body;
     if (typeof type !== 'string' || this.fields.has(`type=${type}`)) return;
     this.fields.add(`type=${type}`);
     const names = namesInType(type);

@@ -1,14 +1,15 @@
 import type { CheckResult } from 'assay/plugin';
 import type { Unread } from '../peer-reader.js';
+import { quorumTable } from '../voters.js';
 import { type Doubt, doubtsOf } from './doubts.js';
 import { findingsOf } from './findings.js';
 import { type Guess, Guesses } from './guesses.js';
 import { withLines } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import { Reading } from './reading.js';
+import { steeredFactsOf } from './steered-messages.js';
 import type { Traffic, Written } from './traffic.js';
-import { type VerdictSettings, verdictOnMessages } from './verdict.js';
-import { quorumTable } from '../voters.js';
+import { type VerdictSettings, verdictOnRaft } from './verdict.js';
 
 /** How much of a run's beginning is kept to be read again, in events and in bytes. */
 const MOST_KEPT = { events: 60_000, bytes: 16 * 2 ** 20 };
@@ -65,7 +66,7 @@ export class MessageCheck {
       (guess) => !this.kept && ![...this.readings.keys()].some((key) => key.includes(keyOf([guess]))),
     );
     let reading = this.read(chosen) ?? this.plain;
-    // A finding cites lines of its trace, so that must be saved.
+    // A finding cites lines of its log, so that must be saved.
     if (chosen.length > 0 && this.weightOf(reading) > 0 && this.settings.save)
       reading = this.read(chosen, true) ?? reading;
     const ofGuesses = fitting.map((guess): Doubt => {
@@ -78,24 +79,28 @@ export class MessageCheck {
     });
     const doubts = [...ofTraffic, ...ofGuesses, ...doubtsOf(reading, this.settings)];
     const explained = reading === this.plain ? 0 : findingsOf(this.plain, [], this.settings).total;
-    return { check: verdictOnMessages({ ...this.settings, reading, doubts, unread, explained }), doubts };
+    return { check: verdictOnRaft({ ...this.settings, reading, doubts, unread, explained }), doubts };
   }
 
   private follow(traffic: Traffic): void {
-    const { envelope } = traffic.kind === 'written' ? traffic : {};
-    const fields = envelope && this.plain.names.unwrap(envelope.body);
-    if (envelope && traffic.kind === 'written') {
-      const { writer, dest, body } = envelope;
-      const request = isId(body.in_reply_to)
-        ? this.requests.answered(`${dest} ${writer} ${body.in_reply_to}`)
-        : undefined;
-      traffic.request = request ?? traffic.request;
-      if (isId(body.msg_id) && !traffic.request) this.requests.delivered(`${writer} ${dest} ${body.msg_id}`, traffic);
-    }
+    const written = traffic.kind === 'written' ? traffic : undefined;
+    const fields = written?.body && this.plain.names.unwrap(written.body);
+    if (written?.body) this.pair(written);
     this.plain.observe(traffic, fields);
     for (const reading of this.readings.values()) reading.observe(traffic, fields);
-    const message = traffic.kind === 'written' && traffic.readings[0]?.message;
-    if (message) this.guesses.observe(traffic, fields, message);
+    if (!written) return;
+    const [translated] = written.readings;
+    if (translated) this.guesses.observe(written, fields, translated.fields);
+    const { raftWire } = this.settings;
+    const steered = raftWire && !this.plain.stop && steeredFactsOf(written, this.plain.names);
+    if (steered) raftWire.note(steered);
+  }
+
+  private pair(written: Written): void {
+    const { link, asks, answers } = written;
+    const request = isId(answers) ? this.requests.answered(`${link.to} ${link.from} ${answers}`) : undefined;
+    written.request = request ?? written.request;
+    if (isId(asks) && !request) this.requests.delivered(`${link.from} ${link.to} ${asks}`, written);
   }
 
   /** The fewest guesses that give the cleanest reading. One that the traffic suggests is given up only for no violation. */

@@ -1,13 +1,13 @@
-import type { CheckResult, Micros, NodeId, PartialStep, Wires } from 'assay/plugin';
+import type { CheckResult, Micros, NodeId, Wires } from 'assay/plugin';
+import type { NodeFacts } from '../../../core/contracts/message-log.js';
 import type { Body, TrackedMessage } from '../../maelstrom/message.js';
 import type { Observer } from '../../maelstrom/observer.js';
 import { type NameMapping, TUTORIAL_MAPPING } from './mapping.js';
-import { MessageCheck } from './message-check.js';
-import type { TraceSettings } from './message-trace.js';
-import { SteeredMessages } from './steered-messages.js';
+import { type CheckSettings, MessageCheck } from './message-check.js';
 import type { Written } from './traffic.js';
 
-export interface RaftContext extends TraceSettings, Pick<Wires, 'votersAt' | 'raftWire'> {
+export interface RaftContext
+  extends Pick<CheckSettings, 'nodes' | 'durable' | 'mayHaveFailedWrite' | 'votersAt' | 'raftWire'> {
   /**
    * `auto` uses the mapping of Maelstrom's tutorial if the messages match it. In that mode, only a broken safety
    * property makes the run invalid.
@@ -17,13 +17,13 @@ export interface RaftContext extends TraceSettings, Pick<Wires, 'votersAt' | 'ra
   /** The name of the run's workload. */
   readonly workload?: string | undefined;
   /**
-   * Derives steps that Raft's own fields do not show from a message, such as the state that the node started with or the
-   * set of voters. They follow the message.
+   * Derives from a message what Raft's own fields do not show, such as the state that the node started with or the set of
+   * voters.
    */
-  readonly implied?: (message: TrackedMessage) => readonly PartialStep[];
+  readonly implied?: (message: TrackedMessage) => NodeFacts | undefined;
 }
 
-/** Makes a partial trace of the messages between nodes, and checks it against Raft's specification as the run goes on. */
+/** Checks the messages between Maelstrom nodes against Raft's rules as the run goes on. */
 export function raftObserver(context: RaftContext): Observer {
   return new RaftObserver(context);
 }
@@ -31,7 +31,6 @@ export function raftObserver(context: RaftContext): Observer {
 class RaftObserver implements Observer {
   private readonly nodes: ReadonlySet<NodeId>;
   private readonly check: MessageCheck;
-  private readonly steered = new SteeredMessages();
   private readonly underWay = new WeakMap<Body, Written>();
 
   constructor(private readonly context: RaftContext) {
@@ -51,20 +50,20 @@ class RaftObserver implements Observer {
     this.check.observe({ kind: 'started', timeUs, node, mayHaveForgotten: false });
   }
 
-  sent(timeUs: Micros, envelope: TrackedMessage): void {
+  sent(timeUs: Micros, message: TrackedMessage): void {
     const { nodes, context, check } = this;
-    const { writer, src, dest, body } = envelope;
+    const { id: number, writer, src, dest, body } = message;
     // Skip all but messages between two different nodes. `src` is checked too, because a node may forward a request
     // under the client's name.
     if (nodes.has(writer) && nodes.has(dest) && nodes.has(src) && writer !== dest) {
       const [link, members] = [{ from: writer, to: dest }, context.votersAt?.(timeUs, writer)];
-      const written: Written = { kind: 'written', timeUs, link, envelope, members, readings: [] };
+      const { msg_id: asks, in_reply_to: answers } = body;
+      const written: Written = { kind: 'written', timeUs, link, number, body, asks, answers, members, readings: [] };
       this.underWay.set(body, written);
       check.observe(written, sizeOf(body));
-      if (context.raftWire) this.steered.note(written, check.plain.names, context.raftWire);
     }
-    for (const step of context.implied?.(envelope) ?? [])
-      check.observe({ kind: 'step', timeUs, node: nodes.has(writer) ? writer : dest, step });
+    const facts = context.implied?.(message);
+    if (facts) check.observe({ kind: 'noted', timeUs, node: nodes.has(writer) ? writer : dest, facts });
   }
 
   delivered(timeUs: Micros, { body }: TrackedMessage): void {

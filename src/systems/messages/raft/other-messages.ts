@@ -1,7 +1,6 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { isObject } from '../../maelstrom/lines.js';
-import type { TrackedMessage } from '../../maelstrom/message.js';
 import {
   type FieldFinder,
   type Fields,
@@ -17,6 +16,7 @@ import type { IndexConverter } from './indexes.js';
 import { MESSAGE_KINDS } from './mapping.js';
 import { isId, OpenRequests } from './open-requests.js';
 import { SnapshotMessages } from './snapshot-messages.js';
+import type { Named } from './traffic.js';
 import type { UnmappedFields } from './unmapped-fields.js';
 
 const MOST = { types: 50, terms: 1000, text: 64, members: 9 };
@@ -75,43 +75,47 @@ export class OtherMessages {
     this.snapshots = new SnapshotMessages(names, indexes);
   }
 
-  noteRequest(envelope: TrackedMessage, { type, term }: PartialMessage): void {
+  noteRequest(named: Named, { type, term }: PartialMessage): void {
     const known = this.termOf(term);
-    known.candidates.add(envelope.writer);
+    known.candidates.add(named.link.from);
     // A restarted node reuses its ids, so that of an earlier request of another type no longer says what is answered.
-    if (this.hasAsked) this.asks(envelope, 'raft');
+    if (this.hasAsked) this.asks(named, 'raft');
     if (type !== 'AppendEntries') return;
-    known.leader ??= envelope.writer;
-    this.ledTerms.set(envelope.writer, term);
+    known.leader ??= named.link.from;
+    this.ledTerms.set(named.link.from, term);
   }
 
   /** The request of another type that the message answers. */
-  askedBy({ writer, dest, body }: TrackedMessage): OtherRequest | undefined {
-    const asked = isId(body.in_reply_to) ? this.open.answered(`${dest} ${writer} ${body.in_reply_to}`) : undefined;
+  askedBy({ link: { from: writer, to: dest }, answers }: Named): OtherRequest | undefined {
+    const asked = isId(answers) ? this.open.answered(`${dest} ${writer} ${answers}`) : undefined;
     return asked === 'raft' ? undefined : asked;
   }
 
   /** Whether the writer leads the message's term, or may have just won it, and the message has no content. */
-  mayLead({ writer }: TrackedMessage, fields: Fields): boolean {
+  mayLead({ link: { from: writer } }: Named, fields: Fields): boolean {
     const known = this.terms.get(this.number(fields, 'AppendEntries', 'term') ?? -1);
     const leads = known?.candidates.has(writer) === true && (known.leader ?? writer) === writer;
     return leads && !this.unmapped.hasAny(fields, 'AppendEntries', (value) => isObject(value) && 'key' in value);
   }
 
-  isDeclared({ body }: TrackedMessage): boolean {
+  isDeclared({ body }: Named): boolean {
     const { heartbeat, heartbeatResponse, ignore } = this.names.mapping;
     return [heartbeat, heartbeatResponse, ignore].some((list) => isAmong(list, body.type));
   }
 
   /** @param hasOwnName whether a mapping can name its type, without taking any of Raft's messages for it */
   read(
-    envelope: TrackedMessage,
+    named: Named,
     fields: Fields,
     paired: OtherRequest | undefined,
     hasOwnName: boolean,
   ): PartialMessage | undefined {
     const { names, indexes } = this;
-    const { writer, dest, body } = envelope;
+    const {
+      link: { from: writer, to: dest },
+      body,
+      answers,
+    } = named;
     const asked = paired ?? this.askedByName(body.type);
     const type = asked?.type ?? String(body.type ?? 'no type');
     const isDeclared = isAmong(names.mapping.heartbeat, type) || isAmong(names.mapping.heartbeatResponse, body.type);
@@ -130,23 +134,23 @@ export class OtherMessages {
     // A server may send a snapshot as plain bytes.
     const term = given ?? (isSnapshot && !asked ? this.ledTerms.get(writer) : undefined);
     if (!ignores && !isDeclared && isTimeoutNow(type)) {
-      this.asks(envelope, { type, isHeartbeat: false, isIgnored: true });
-      return term === undefined || term < 0 || body.in_reply_to ? undefined : { type: 'TimeoutNow', term };
+      this.asks(named, { type, isHeartbeat: false, isIgnored: true });
+      return term === undefined || term < 0 || answers ? undefined : { type: 'TimeoutNow', term };
     }
     if (ignores || term === undefined || term < 0) {
-      if (ignores) this.asks(envelope, { type, isHeartbeat: false, isIgnored: true });
+      if (ignores) this.asks(named, { type, isHeartbeat: false, isIgnored: true });
       else if (!isDeclared) this.unexplained = type;
       return undefined;
     }
     const known = this.termOf(term);
-    const isAnswer = asked !== undefined || Boolean(body.in_reply_to);
+    const isAnswer = asked !== undefined || Boolean(answers);
     if (isMappedSnapshot) {
       // If a request and its answer may have the same type, only the writer tells them apart.
       const { InstallSnapshot, InstallSnapshotResponse } = names.mapping;
       const hasOwnType = InstallSnapshot?.type && InstallSnapshotResponse?.type && !isSnapshotAnswer;
       const isRequest =
         !isAnswer && names.isMappedSnapshot(type) && (hasOwnType || (known.leader ?? writer) === writer);
-      if (isRequest) this.asks(envelope, { type, isHeartbeat: false });
+      if (isRequest) this.asks(named, { type, isHeartbeat: false });
       return isRequest ? this.snapshots.request(fields, term) : this.snapshots.response(fields, term);
     }
     const isLeader = !isAnswer && (isDeclared || known.leader === writer);
@@ -166,7 +170,7 @@ export class OtherMessages {
         other.rival ??= `${writer} in term ${term}`;
       if (!asked && other.isOfLeaders) known.sender ??= writer;
     }
-    if (!isAnswer) this.asks(envelope, { type, isHeartbeat: isNamed });
+    if (!isAnswer) this.asks(named, { type, isHeartbeat: isNamed });
     if (isHeartbeat) {
       known.leader ??= writer;
       return { type: 'AppendEntries', term, entries: [], leaderCommit: indexes.leaderCommit(commit, { term }) };
@@ -197,9 +201,9 @@ export class OtherMessages {
     return other === undefined ? undefined : { type: other, isHeartbeat: false, isIgnored: ignored !== undefined };
   }
 
-  asks({ writer, dest, body }: TrackedMessage, request: OtherRequest | 'raft'): void {
+  asks({ link: { from: writer, to: dest }, asks }: Named, request: OtherRequest | 'raft'): void {
     this.hasAsked = true;
-    if (isId(body.msg_id)) this.open.delivered(`${writer} ${dest} ${body.msg_id}`, request);
+    if (isId(asks)) this.open.delivered(`${writer} ${dest} ${asks}`, request);
   }
 
   /** Whether the message only says that a call has failed. It then neither carries nor acknowledges entries. */

@@ -1,37 +1,45 @@
-import type { Link, Micros, NodeId, PartialMessage, PartialStep } from 'assay/plugin';
+import type { Link, Micros, NodeId, PartialMessage } from 'assay/plugin';
+import type { RaftSettings } from '../../../conformance/quorum/raft/context.js';
+import { RaftJudge } from '../../../conformance/quorum/raft/judge.js';
+import type { LogListener, NodeFacts } from '../../../core/contracts/message-log.js';
+import { answeredSlotOf, factsOfRaft, type RaftFacts, type RaftMessage } from '../../../core/history/raft/facts.js';
+import { MessageLog } from '../log.js';
+import type { TranslationSettings } from '../peer-reader.js';
+import { quorumTable, Voters } from '../voters.js';
 import type { Fields } from './fields.js';
 import type { NameMapping } from './mapping.js';
-import { MessageTrace, type TraceSettings } from './message-trace.js';
 import { MessageCounts } from './tally.js';
-import type { Written } from './traffic.js';
+import { isNamed, type Traffic, type Translated, type Written } from './traffic.js';
 import { Translator } from './translator.js';
 import { type UnexplainedTraffic, UnseenSnapshots } from './unseen-snapshots.js';
-import { UnsyncedAnswers } from './unsynced-answers.js';
-import { quorumTable, Voters } from '../voters.js';
 
-export interface GroupSettings extends TraceSettings {
+/** The judge remembers every term of a message or an entry. Beyond this many, further messages are not checked. */
+const MOST_TERMS = 20_000;
+
+export interface GroupSettings extends TranslationSettings, Pick<RaftSettings, 'isStrict' | 'mayHaveFailedWrite'> {
   readonly mapping: NameMapping;
   /** Whether the nodes are servers. These may begin with a log, or with one founder. Maelstrom nodes begin alike. */
   readonly ofServers: boolean;
-  /** When the load began, or infinity before that. Default: with the run. */
-  readonly loadUs?: (() => Micros) | undefined;
 }
 
-/** One Raft group under one reading. It translates the messages, and adds what the checker must know beside them. */
+/** One Raft group under one reading. It logs the facts of its messages, and what the judge must know beside them. */
 export class RaftGroup {
-  readonly trace: MessageTrace;
+  readonly judge: RaftJudge;
+  readonly log: MessageLog<RaftMessage>;
   readonly translator: Translator;
   readonly tally = new MessageCounts();
   readonly voters: Voters;
   readonly snapshots: UnseenSnapshots;
-  readonly unsynced: UnsyncedAnswers;
   /** By the time of each leader's first message: when it had first asked for votes in that term. */
   readonly campaignsUs = new Map<Micros, Micros>();
   private readonly campaigns = new Map<NodeId, { readonly term: number; readonly fromUs: Micros }>();
-  /** By node: the last term in which the trace has said that it may have fetched a snapshot. */
+  /** By node: the last term in which the log has said that it may have fetched a snapshot. */
   private readonly fetched = new Map<NodeId, number>();
-  /** The size of the cluster as the trace has it. */
+  /** The size of the cluster as the log has it. */
   private size: number;
+  private readonly terms = new Set<number>();
+  /** How many syncs the node of the current event had completed. */
+  private syncs: number | undefined;
   private hasBegun = false;
   private hasVote = false;
   /** The latest term in which a node has sent AppendEntries. */
@@ -41,15 +49,15 @@ export class RaftGroup {
   constructor(
     readonly name: string | undefined,
     file: string,
-    private readonly settings: GroupSettings,
+    readonly settings: GroupSettings,
     private readonly shared: { readonly starts: ReadonlyMap<NodeId, Micros>; readonly unexplained: UnexplainedTraffic },
+    listeners: readonly LogListener<RaftMessage>[],
   ) {
-    const { nodes, mapping, ofServers, loadUs } = settings;
-    this.unsynced = new UnsyncedAnswers(loadUs);
-    this.trace = new MessageTrace(
-      { ...settings, quorums: quorumTable(mapping.quorums, nodes.length, mapping.voters), syncs: this.unsynced },
-      file,
-    );
+    const { nodes, mapping, ofServers, durable = false, isStrict, save } = settings;
+    const header = { nodes, durable, isStrict, quorums: quorumTable(mapping.quorums, nodes.length, mapping.voters) };
+    const syncsOf = settings.syncsOf && (() => this.syncs);
+    this.judge = new RaftJudge({ ...settings, ...header, file, syncsOf, namesProperties: true });
+    this.log = new MessageLog(file, { protocol: 'raft', ...header }, save, [this.judge, ...listeners]);
     this.translator = new Translator(nodes, mapping, ofServers);
     this.voters = new Voters(nodes, mapping.voters);
     if (name !== undefined) this.voters.mayBeFewer = 'one of several';
@@ -57,17 +65,21 @@ export class RaftGroup {
     this.size = nodes.length;
   }
 
+  get isFull(): boolean {
+    return this.terms.size > MOST_TERMS;
+  }
+
   /** @param mayHaveForgotten whether the node may have lost what it had stored */
   started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void {
     this.translator.started(node);
     if (!this.hasBegun) return;
     this.tally.firstRestartUs ??= timeUs;
-    this.step(timeUs, node, { name: 'InitState', ...(mayHaveForgotten && { joinedIndex: 0 }) });
+    this.noted(timeUs, node, { started: { mayHaveForgotten } });
   }
 
-  step(timeUs: Micros, node: NodeId, step: PartialStep): void {
+  noted(timeUs: Micros, node: NodeId, facts: NodeFacts): void {
     if (!this.hasBegun) this.begin(timeUs);
-    if (!this.trace.isFull) this.trace.add(timeUs, node, step);
+    if (!this.isFull) this.log.noted(timeUs, node, facts);
   }
 
   /**
@@ -75,31 +87,35 @@ export class RaftGroup {
    *
    * @throws UnreadableMessage
    */
-  sent(written: Written, fields: Fields | undefined): PartialMessage | undefined {
-    const { timeUs, link, envelope, raft, syncs } = written;
+  sent(written: Written, named: Fields | undefined): Translated | undefined {
+    const { timeUs, link, body, raft } = written;
     const { translator, tally } = this;
-    if (this.trace.isFull) return void tally.late++;
-    const message = envelope ? translator.sent(envelope, fields) : raft && this.comparable(link, raft);
+    if (this.isFull) return void tally.late++;
+    const fields = isNamed(written) ? translator.sent(written, named) : raft && this.comparable(link, raft);
     const { unexplained } = translator.others;
-    const asked = envelope?.body.type === undefined ? written.request?.envelope?.body.type : undefined;
+    const asked = body?.type === undefined ? written.request?.body?.type : undefined;
     if (unexplained) this.shared.unexplained.note(link, String(asked ?? unexplained));
     translator.others.unexplained = undefined;
-    tally.count(envelope?.body.type ?? message?.type, message);
-    if (message === undefined || (message.type === 'Other' && !this.hasBegun)) return undefined;
-    if (envelope) tally.noteNames(envelope.body, message);
-    if (!this.hasBegun) this.begin(timeUs, message);
+    tally.count(body?.type ?? fields?.type, fields);
+    if (fields === undefined || (fields.type === 'Other' && !this.hasBegun)) return undefined;
+    if (body) tally.noteNames(body, fields);
+    const said = factsOfRaft(fields, this.name);
+    const message = Object.assign({ from: link.from, to: link.to, sentUs: timeUs }, said);
+    if (!this.hasBegun) this.begin(timeUs, said.facts);
     if (written.voters) this.voters.noteSize(written.voters);
     this.shrink(timeUs, link.from, this.voters.fewest(written.members));
-    if (written.isFormer) return message;
-    this.unsynced.current = syncs;
-    return this.send(written, message);
+    this.syncs = written.syncs;
+    return {
+      fields,
+      logged: written.isFormer ? this.write({ ...message, isFormer: true }) : this.send(written, message),
+    };
   }
 
-  delivered(timeUs: Micros, { link, envelope }: Written, message: PartialMessage, syncs: number | undefined): void {
-    if (envelope) this.translator.delivered(envelope, message);
-    if (message.type === 'RequestVote' && !message.preVote) this.voters.reached.add(link.to);
-    this.unsynced.current = syncs;
-    this.step(timeUs, link.to, { name: 'Receive', from: link.from, message });
+  delivered({ timeUs, written, syncs }: Extract<Traffic, { kind: 'delivered' }>, { fields, logged }: Translated): void {
+    if (isNamed(written)) this.translator.delivered(written, fields);
+    if (logged.facts.asked && !logged.facts.isTentative) this.voters.reached.add(logged.to);
+    this.syncs = syncs;
+    if (!this.isFull) this.log.delivered(timeUs, [logged]);
   }
 
   private comparable({ to }: Link, message: PartialMessage): PartialMessage {
@@ -110,14 +126,14 @@ export class RaftGroup {
   }
 
   /** No leader has sent the log of a server's first candidate. So all founders may have begun with it, as a committed log. */
-  private begin(timeUs: Micros, first?: PartialMessage): void {
+  private begin(timeUs: Micros, first?: RaftFacts): void {
     const { nodes, ofServers } = this.settings;
     this.hasBegun = true;
-    const { lastLogIndex: snapshotIndex, lastLogTerm: snapshotTerm } = first?.type === 'RequestVote' ? first : {};
-    const founded = snapshotIndex && (ofServers || snapshotTerm) ? { snapshotIndex, snapshotTerm } : {};
+    const holds = first?.asked ? first.holds : undefined;
+    const started = holds?.slot && (ofServers || holds.epoch) ? { holds } : {};
     for (const node of nodes) {
       const startUs = ofServers ? timeUs : this.shared.starts.get(node);
-      if (startUs !== undefined) this.trace.add(startUs, node, { name: 'InitState', ...founded });
+      if (startUs !== undefined) this.log.noted(startUs, node, { started });
     }
   }
 
@@ -127,22 +143,30 @@ export class RaftGroup {
     this.tellSize(timeUs, node);
   }
 
-  private send(written: Written, message: PartialMessage): PartialMessage {
-    const { timeUs, link } = written;
-    if (message.type === 'AppendEntries') return this.sendEntries(written, message);
-    const grants = message.type === 'RequestVoteResponse' && message.granted !== false;
-    this.hasVote ||= grants && !message.preVote;
-    if (grants || message.type === 'RequestVote') this.voters.active.add(link.from);
-    if (message.type === 'RequestVote') this.voters.electors.add(link.from).add(link.to);
-    if (message.type === 'RequestVote' && !message.preVote && message.term !== this.campaigns.get(link.from)?.term)
-      this.campaigns.set(link.from, { term: message.term, fromUs: timeUs });
-    if (message.type === 'AppendEntriesResponse' && message.success !== false) this.allowSnapshot(written, message);
-    return this.trace.send(timeUs, link, message);
+  private write(message: Unlogged): RaftMessage {
+    this.terms.add(message.facts.epoch);
+    for (const epoch of message.facts.epochs ?? []) if (epoch !== undefined) this.terms.add(epoch);
+    return this.log.sent([message])[0] as RaftMessage;
   }
 
-  private sendEntries({ timeUs, link, members }: Written, message: MessageOf<'AppendEntries'>): PartialMessage {
-    const { term, prevLogIndex = 0, entries = [], entryCount = entries.length, leaderCommit: commit = 0 } = message;
-    const { voters, trace } = this;
+  private send(written: Written, message: Unlogged): RaftMessage {
+    const { from, to, sentUs, type, facts } = message;
+    const { epoch: term, asked, refused, isTentative } = facts;
+    if (type === 'AppendEntries') return this.sendEntries(written, message);
+    const grants = type === 'RequestVoteResponse' && !refused;
+    this.hasVote ||= grants && !isTentative;
+    if (grants || asked) this.voters.active.add(from);
+    if (asked) this.voters.electors.add(from).add(to);
+    if (asked && !isTentative && term !== this.campaigns.get(from)?.term)
+      this.campaigns.set(from, { term, fromUs: sentUs });
+    if (type === 'AppendEntriesResponse' && !refused) this.allowSnapshot(written, facts);
+    return this.write(message);
+  }
+
+  private sendEntries({ timeUs, link, members }: Written, message: Unlogged): RaftMessage {
+    const { epoch: term, holds, carries = 0, committed } = message.facts;
+    const [commit, end] = [committed?.upTo ?? 0, (holds?.slot ?? 0) + carries];
+    const { voters, log } = this;
     const node = link.from;
     this.translator.witnesses.noteLeader(node);
     const isNewLeader = term > this.ledTerm;
@@ -152,31 +176,31 @@ export class RaftGroup {
     // Nobody has voted yet, so this leader may have founded the cluster alone. Its voters are unknown while it adds the others.
     const isFounder = isNewLeader && !this.hasVote && this.settings.ofServers;
     if (isFounder) voters.mayBeFewer = 'founded';
-    const possibleVoters = voters.ofLeader({ timeUs, node, members }, { term, commit, end: prevLogIndex + entryCount });
-    if (possibleVoters) trace.add(timeUs, node, { name: 'State', possibleVoters });
-    if (isFounder) trace.add(timeUs, node, { name: 'State', voters: [] });
+    const possibleVoters = voters.ofLeader({ timeUs, node, members }, { term, commit, end });
+    if (possibleVoters) log.noted(timeUs, node, { possibleVoters });
+    if (isFounder) log.noted(timeUs, node, { voters: [] });
     else if (isNewLeader) this.shrink(timeUs, node, voters.fewest(members, node));
-    const sent = trace.send(timeUs, link, message);
+    const sent = this.write(message);
     if (isFounder) this.tellSize(timeUs, node);
     return sent;
   }
 
-  private allowSnapshot({ timeUs, link, request }: Written, answer: MessageOf<'AppendEntriesResponse'>): void {
-    const { term, matchIndex = 0 } = answer;
-    const asked = request?.readings[0]?.message;
+  private allowSnapshot({ timeUs, link, request }: Written, answer: RaftFacts): void {
+    const [term, index] = [answer.epoch, answeredSlotOf(answer)];
+    const asked = request?.readings[0]?.logged;
     const from =
-      asked?.type === 'AppendEntries' ? (asked.prevLogIndex ?? 0) : (answer.matchIndex ?? Number.POSITIVE_INFINITY) - 1;
-    if (!this.snapshots.mayPrecede(link.from, term, from, matchIndex) || this.fetched.get(link.from) === term) return;
+      asked?.type === 'AppendEntries' ? (asked.facts.holds?.slot ?? 0) : (index ?? Number.POSITIVE_INFINITY) - 1;
+    if (!this.snapshots.mayPrecede(link.from, term, from, index ?? 0) || this.fetched.get(link.from) === term) return;
     this.fetched.set(link.from, term);
-    this.trace.add(timeUs, link.from, { name: 'InstallSnapshot', term });
+    this.log.noted(timeUs, link.from, { fetchedIn: term });
   }
 
-  /** Only the number of voters is known. One list for each node that may be missing tells the checker so. */
+  /** Only the number of voters is known. One list for each node that may be missing tells the judge so. */
   private tellSize(timeUs: Micros, node: NodeId): void {
     const { nodes } = this.settings;
     const lists = this.size < nodes.length ? nodes.map((_, at) => nodes.toSpliced(at, 1)) : [nodes];
-    for (const list of lists) this.trace.add(timeUs, node, { name: 'State', voters: [list.slice(0, this.size)] });
+    for (const list of lists) this.log.noted(timeUs, node, { voters: list.slice(0, this.size) });
   }
 }
 
-type MessageOf<Type> = Extract<PartialMessage, { readonly type: Type }>;
+type Unlogged = Omit<RaftMessage, 'id'>;

@@ -1,10 +1,10 @@
-import type { Micros, NodeId, Wires } from 'assay/plugin';
+import type { Micros, NodeId } from 'assay/plugin';
 import { MessageCoverage } from '../../../conformance/raft/reach/message-coverage.js';
 import type { Unread } from '../peer-reader.js';
 import { FieldFinder, type Fields, UnreadableMessage } from './fields.js';
 import { GroupKey } from './group-keys.js';
 import { type GroupSettings, RaftGroup } from './raft-group.js';
-import type { Traffic, Written } from './traffic.js';
+import { isNamed, type Traffic, type Written } from './traffic.js';
 import { UnexplainedTraffic } from './unseen-snapshots.js';
 
 /** The most Raft groups that are checked. */
@@ -23,10 +23,10 @@ export class Reading {
   private readonly keys: readonly GroupKey[];
   private readonly shared = { starts: new Map<NodeId, Micros>(), unexplained: new UnexplainedTraffic() };
 
-  /** @param number its place in {@link Written.readings}. Only the first saves its traces under the plain name. */
+  /** @param number its place in {@link Written.readings}. Only the first saves its logs under the plain name. */
   constructor(
     readonly number: number,
-    readonly settings: GroupSettings & { readonly save?: Wires['save'] | undefined },
+    readonly settings: GroupSettings,
   ) {
     this.names = new FieldFinder(settings.mapping, settings.ofServers);
     this.keys = (settings.mapping.groups ?? []).map((field) => new GroupKey(field, this.names));
@@ -37,32 +37,30 @@ export class Reading {
     if (this.stop) return;
     if (traffic.kind === 'written') this.written(traffic, fields);
     else if (traffic.kind === 'delivered') {
-      const { group, message } = traffic.written.readings[this.number] ?? {};
-      if (message) this.groups.get(group)?.delivered(traffic.timeUs, traffic.written, message, traffic.syncs);
+      const read = traffic.written.readings[this.number];
+      if (read) this.groups.get(read.logged.facts.instance)?.delivered(traffic, read);
     } else if (traffic.kind === 'started') {
       this.shared.starts.set(traffic.node, traffic.timeUs);
       for (const group of this.groups.values()) group.started(traffic.timeUs, traffic.node, traffic.mayHaveForgotten);
-    } else if (traffic.kind === 'step') this.groupOf(undefined).step(traffic.timeUs, traffic.node, traffic.step);
+    } else if (traffic.kind === 'noted') this.groupOf(undefined).noted(traffic.timeUs, traffic.node, traffic.facts);
     else this.shared.unexplained.note(traffic.link, `port ${traffic.port}`);
   }
 
   private written(written: Written, given: Fields | undefined): void {
-    const { envelope } = written;
-    const fields = given ?? (envelope && this.names.unwrap(envelope.body));
+    const fields = given ?? (written.body && this.names.unwrap(written.body));
     const parts = this.keys.map((key) => key.of(written, fields) || '0');
     const name = parts.length === 0 ? written.group : [written.group ?? [], parts].flat().join('-');
     let group: RaftGroup | undefined;
     try {
       group = this.groupOf(name);
-      if (group.trace.isFull && this.settings.ofServers) throw new LimitReached('the run has too many terms');
-      const message = group.sent(written, fields);
-      if (message) written.readings[this.number] = { group: name, message };
+      if (group.isFull && this.settings.ofServers) throw new LimitReached('the run has too many terms');
+      written.readings[this.number] = group.sent(written, fields);
     } catch (error) {
       if (!(error instanceof UnreadableMessage)) throw error;
       // A server's stream may have lost its place, and a missed message could explain what follows.
-      if (this.settings.ofServers || !group || !envelope)
+      if (this.settings.ofServers || !group || !isNamed(written))
         this.stop = { why: error.message, isByAssay: error instanceof LimitReached };
-      else group.tally.cannotRead(envelope, error.message);
+      else group.tally.cannotRead(written, error.message);
     }
   }
 
@@ -72,8 +70,8 @@ export class Reading {
     if (this.groups.size >= MOST_GROUPS) throw new LimitReached(`the nodes have more than ${MOST_GROUPS} Raft groups`);
     const parts = [this.number > 0 && `reading-${this.number + 1}`, name?.replace(/[^\w-]/g, '_').slice(0, 100)];
     const file = ['raft-messages', ...parts.filter((part) => typeof part === 'string'), 'ndjson'].join('.');
-    const onEvent = this.settings.ofServers ? this.coverage.observe.bind(this.coverage) : undefined;
-    const group = new RaftGroup(name, file, { ...this.settings, onEvent }, this.shared);
+    const coverage = this.settings.ofServers ? [this.coverage.ofGroup()] : [];
+    const group = new RaftGroup(name, file, this.settings, this.shared, coverage);
     this.groups.set(name, group);
     return group;
   }

@@ -1,7 +1,7 @@
 import { memoized } from '../../../core/kernel/maps.js';
-import type { TrackedMessage } from '../../maelstrom/message.js';
 import { type FieldFinder, type Fields, fieldsOf, namesInType, normalizeName } from './fields.js';
 import type { MessageKind } from './mapping.js';
+import type { Named } from './traffic.js';
 
 /** What servers put around the name of a message, as in `HandleAppendEntries`. */
 const AFFIXES =
@@ -15,10 +15,10 @@ export class ServerTypes {
   constructor(private readonly names: FieldFinder) {}
 
   /** @param answersRaft whether the message is known to answer one of Raft's requests */
-  kindOf({ body }: TrackedMessage, fields: Fields, answersRaft: boolean): MessageKind | undefined {
+  kindOf({ body, answers }: Named, fields: Fields, answersRaft: boolean): MessageKind | undefined {
     const kinds = this.read(String(body.type ?? ''));
     const isOpen =
-      body.type === undefined ? !body.in_reply_to : kinds.includes('RequestVote') && kinds.includes('AppendEntries');
+      body.type === undefined ? !answers : kinds.includes('RequestVote') && kinds.includes('AppendEntries');
     let kind = isOpen ? this.kindByFields(fields) : kinds[0];
     if (kind === 'RequestVote' && kinds.includes('RequestVoteResponse') && !fields.has('candidateid'))
       if (this.names.get(fields, kind, 'lastLogIndex') === undefined) kind = 'RequestVoteResponse';

@@ -1,6 +1,6 @@
 import type { PartialMessage } from 'assay/plugin';
-import type { Body, TrackedMessage } from '../../maelstrom/message.js';
 import type { MessageKind } from './mapping.js';
+import type { Named } from './traffic.js';
 
 /** The most non-Raft message types that the report names. */
 const MOST_TYPES = 8;
@@ -47,7 +47,7 @@ export class MessageCounts {
   }
 
   /** Notes a message whose names Assay has recognized. */
-  noteNames(body: Body, message: PartialMessage): void {
+  noteNames(body: Named['body'], message: PartialMessage): void {
     this.agreed ??= new Set();
     if (message.type === 'AppendEntriesResponse' && message.success !== false) this.agreed.add(message.type);
     if (message.type !== 'RequestVoteResponse') return;
@@ -55,8 +55,8 @@ export class MessageCounts {
     this.votesCarryEntries ||= Object.values(body).some((each) => Array.isArray(each) && each.some(isEntry));
   }
 
-  cannotRead(envelope: TrackedMessage, why: string): void {
+  cannotRead(named: Named, why: string): void {
     if (this.unreadable++ === 0)
-      this.firstUnreadable = `message ${envelope.id}, ${nameOf(envelope.body.type)} of ${envelope.writer}: ${why}`;
+      this.firstUnreadable = `message ${named.number}, ${nameOf(named.body.type)} of ${named.link.from}: ${why}`;
   }
 }

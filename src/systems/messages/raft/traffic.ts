@@ -1,14 +1,26 @@
-import type { Link, Micros, NodeId, PartialMessage, PartialStep } from 'assay/plugin';
+import type { Link, Micros, NodeId, PartialMessage } from 'assay/plugin';
 import type { KnownVoters } from '../../../core/contracts/member-changes.js';
-import type { TrackedMessage } from '../../maelstrom/message.js';
+import type { NodeFacts } from '../../../core/contracts/message-log.js';
+import type { NamedMessage } from '../../../core/contracts/peer-messages.js';
+import type { RaftMessage } from '../../../core/history/raft/facts.js';
+
+/** A message in its node's own words. */
+export interface Named {
+  readonly link: Link;
+  /** Its number among all messages. A duplicate keeps the original's. */
+  readonly number: number;
+  readonly body: NamedMessage['body'];
+  /** What an answer may call it, and what it calls its request. A node may give anything. */
+  readonly asks?: unknown;
+  readonly answers?: unknown;
+}
 
 /** A message that a node has written, with what Assay knew at that moment. */
-export interface Written {
+export interface Written extends Omit<Named, 'body'> {
   readonly kind: 'written';
   readonly timeUs: Micros;
-  readonly link: Link;
   /** The message in the node's own words, or else as its decoder has translated it. */
-  readonly envelope?: TrackedMessage | undefined;
+  readonly body?: Named['body'] | undefined;
   readonly raft?: PartialMessage | undefined;
   /** What its decoder has said of it. */
   readonly group?: string | undefined;
@@ -23,7 +35,18 @@ export interface Written {
   readonly syncs?: number | undefined;
   readonly members?: KnownVoters | undefined;
   /** What each reading has made of it, by the reading's number. */
-  readonly readings: ({ readonly group: string | undefined; readonly message: PartialMessage } | undefined)[];
+  readonly readings: (Translated | undefined)[];
+}
+
+export interface Translated {
+  /** For the guesses, and to match answers with it. */
+  readonly fields: PartialMessage;
+  /** The message in the log. Its `instance` is its group. */
+  readonly logged: RaftMessage;
+}
+
+export function isNamed(written: Written): written is Written & Named {
+  return written.body !== undefined;
 }
 
 /** What happens between the nodes. It does not depend on how the messages are read, so it can be read again. */
@@ -36,7 +59,7 @@ export type Traffic =
       readonly syncs?: number | undefined;
     }
   | { readonly kind: 'started'; readonly timeUs: Micros; readonly node: NodeId; readonly mayHaveForgotten: boolean }
-  /** A step that a message implies, beyond Raft's own fields. */
-  | { readonly kind: 'step'; readonly timeUs: Micros; readonly node: NodeId; readonly step: PartialStep }
+  /** What a message implies beyond Raft's own fields. */
+  | { readonly kind: 'noted'; readonly timeUs: Micros; readonly node: NodeId; readonly facts: NodeFacts }
   /** Bytes on a port that is not read. */
   | { readonly kind: 'unread'; readonly link: Link; readonly port: number };

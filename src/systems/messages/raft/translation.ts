@@ -1,77 +1,74 @@
-import type { CheckResult, DecodedMessage, Link, Micros, NodeId, PartialMessage, Wires } from 'assay/plugin';
-import type { VotersAt } from '../../../core/contracts/member-changes.js';
+import type { CheckResult, DecodedMessage, Link, Micros, NodeId, PartialMessage } from 'assay/plugin';
 import { tryOrUndefined } from '../../../core/kernel/thrown.js';
+import { isObject } from '../../maelstrom/lines.js';
 import {
-  ConnectionFollower,
   type ConnectionSettings,
   type Exchange,
   type OpenConnection,
   openingOf,
+  type Translation,
+  type Unread,
   UnreadableTraffic,
   type WrittenBytes,
 } from '../peer-reader.js';
-import { isObject } from '../../maelstrom/lines.js';
-import type { TrackedMessage } from '../../maelstrom/message.js';
 import type { Doubt } from './doubts.js';
 import { inspected } from './fields.js';
 import { ForeignConnections } from './foreign-connections.js';
 import { type CheckSettings, MessageCheck } from './message-check.js';
-import { SteeredMessages } from './steered-messages.js';
 import type { Written } from './traffic.js';
 
 const NUMBERS = ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit', 'matchIndex', 'lastLogIndex', 'lastLogTerm'];
 const FLAGS = ['granted', 'success', 'preVote'];
 
-export interface ReaderSettings extends ConnectionSettings, Omit<CheckSettings, 'ofServers'>, Pick<Wires, 'raftWire'> {
-  readonly votersAt?: VotersAt | undefined;
-  /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
-  readonly syncsOf?: ((node: NodeId) => number) | undefined;
-  readonly onMessage?: ((timeUs: Micros, link: Link, message: PartialMessage) => void) | undefined;
+export interface RaftSettings extends Omit<CheckSettings, 'ofServers'>, Pick<ConnectionSettings, 'decoder'> {
+  /** Gets all that leaves a property in doubt, or could do so in another run. */
+  readonly onDoubts?: (doubts: readonly Doubt[]) => void;
 }
 
-/** Checks the messages of each Raft group of unchanged servers against the specification. */
-export class PeerReader extends ConnectionFollower<Written> {
+/** Translates the messages of each Raft group of unchanged servers. */
+export class RaftTranslation implements Translation<Written> {
   private readonly check: MessageCheck;
-  private readonly steered = new SteeredMessages();
   private readonly foreign = new ForeignConnections();
+  /** The last request on each connection, by the link of its opener. */
+  private readonly requests = new WeakMap<Link, Written>();
 
   /** @throws AssayError if the declared quorums do not fit the cluster */
-  constructor(private readonly settings: ReaderSettings) {
-    super(settings);
+  constructor(private readonly settings: RaftSettings) {
     this.check = new MessageCheck({ ...settings, ofServers: true });
   }
 
-  conclude(): CheckResult {
-    return this.examine().check;
+  get whyUnread(): string | undefined {
+    return this.foreign.whyUnread;
   }
 
-  /** The result, with all that leaves a property in doubt or could do so in another run. */
-  examine(): { readonly check: CheckResult; readonly doubts: readonly Doubt[] } {
-    const { check, doubts } = this.check.conclude(this.whyUnread(this.foreign.whyUnread), this.foreign.doubts);
+  conclude(unread: Unread | undefined): CheckResult {
+    const { check, doubts } = this.check.conclude(unread, this.foreign.doubts);
     const { facts, ...result } = check as CheckResult;
     const { count: skipped, first } = this.foreign;
     const foreign = skipped > 0 && { 'foreign connections': skipped, 'first foreign connection': first as string };
-    return { check: { ...result, facts: { ...facts, 'bytes between servers': this.bytes, ...foreign } }, doubts };
+    this.settings.onDoubts?.(doubts);
+    return { ...result, facts: { ...facts, ...foreign } };
   }
 
-  protected started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void {
+  started(timeUs: Micros, node: NodeId, mayHaveForgotten: boolean): void {
     this.check.observe({ kind: 'started', timeUs, node, mayHaveForgotten });
   }
 
-  protected sent(
+  sent(
     timeUs: Micros,
     exchange: Exchange,
     traffic: WrittenBytes,
-    open: OpenConnection<Written>,
+    open: OpenConnection<unknown>,
     size: number,
   ): Written {
     const { check, settings } = this;
     const { connection, writer, isFormer = false } = traffic;
-    const { decoded } = exchange;
+    const { decoded, number, request } = exchange;
     const { link } = open[writer];
     const mistake = mistakeIn(decoded);
     if (mistake !== undefined) throw new UnreadableTraffic(mistake);
     const isExact = 'raft' in decoded;
+    const body: Written['body'] = isExact ? undefined : Object(decoded.body);
     const written: Written = {
       kind: 'written',
       timeUs,
@@ -80,36 +77,39 @@ export class PeerReader extends ConnectionFollower<Written> {
       isFormer,
       group: decoded.group,
       readings: [],
-      envelope: isExact ? undefined : envelopeOf(link, decoded, exchange),
+      number,
+      body,
+      // A server may pair its messages as a Maelstrom node does.
+      asks: decoded.asks === undefined ? body?.msg_id : number,
+      answers: request?.number ?? body?.in_reply_to,
       raft: isExact ? numbered(decoded.raft, exchange) : undefined,
       voters: isExact ? decoded.voters : undefined,
-      request: writer === 'listener' ? open.opener.last : undefined,
+      request: writer === 'listener' ? this.requests.get(open.opener.link) : undefined,
       syncs: settings.syncsOf?.(link.from),
       members: settings.votersAt?.(timeUs, link.from),
     };
     check.observe(written, size);
     if (check.plain.stop) throw new UnreadableTraffic(check.plain.stop.why, check.plain.stop);
-    if (!written.request) open[writer].last = written;
-    const sent = written.readings[0];
-    if (sent && sent.message.type !== 'Other') {
+    if (!written.request) this.requests.set(link, written);
+    const sent = written.readings[0]?.logged;
+    if (sent && sent.type !== 'Other') {
       open.isOfProtocol = true;
-      const skipped = this.foreign.noteMessage(openingOf(connection, open), link, sent.message);
+      const skipped = this.foreign.noteMessage(openingOf(connection, open), sent);
       if (skipped !== undefined) throw new UnreadableTraffic(skipped, { isWhole: true });
     }
-    if (sent) settings.onMessage?.(timeUs, link, sent.message);
-    if (settings.raftWire) this.steered.note(written, check.plain.names, settings.raftWire);
+    if (sent) settings.onMessage?.(sent);
     return written;
   }
 
-  protected delivered(timeUs: Micros, written: Written): void {
+  delivered(timeUs: Micros, written: Written): void {
     this.check.observe({ kind: 'delivered', timeUs, written, syncs: this.settings.syncsOf?.(written.link.to) });
   }
 
-  protected isForeign(opening: string, why: string): boolean {
+  isForeign(opening: string, why: string): boolean {
     return this.foreign.accepts(opening, why);
   }
 
-  protected skipped(timeUs: Micros, link: Link, traffic: WrittenBytes, foreign?: string): void {
+  skipped(timeUs: Micros, link: Link, traffic: WrittenBytes, foreign?: string): void {
     if (foreign !== undefined) {
       if (this.beginsWithRaft(traffic)) throw new UnreadableTraffic(foreign, { isWhole: true });
       this.foreign.noteWrite(timeUs, link.from, foreign);
@@ -123,15 +123,6 @@ export class PeerReader extends ConnectionFollower<Written> {
       'raft' in decoded ? decoded.raft.type !== 'Other' : this.check.plain.names.kindsOf(decoded.body.type).length > 0;
     return tryOrUndefined(() => this.settings.decoder(connection)(bytes, writer).some(isOfRaft)) === true;
   }
-}
-
-function envelopeOf(
-  { from, to }: Link,
-  { body, asks }: Extract<DecodedMessage, { readonly body: unknown }>,
-  { number: own, request }: Exchange,
-): TrackedMessage {
-  const ids = { ...(asks !== undefined && { msg_id: own }), ...(request && { in_reply_to: request.number }) };
-  return { id: own, writer: from, src: from, dest: to, body: { ...body, ...ids } };
 }
 
 function numbered(message: PartialMessage, { number: own, request }: Exchange): PartialMessage {

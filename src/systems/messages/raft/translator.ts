@@ -1,5 +1,4 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
-import type { TrackedMessage } from '../../maelstrom/message.js';
 import { SentEntries } from './entries.js';
 import {
   FieldFinder,
@@ -15,6 +14,7 @@ import type { FieldOf, MessageKind, NameMapping } from './mapping.js';
 import { isId, OpenRequests, type Request } from './open-requests.js';
 import { OtherMessages, type OtherRequest } from './other-messages.js';
 import { ServerTypes } from './server-types.js';
+import type { Named } from './traffic.js';
 import { UnmappedFields } from './unmapped-fields.js';
 import { Witnesses } from './witnesses.js';
 
@@ -26,7 +26,7 @@ function isSet(flag: unknown): boolean {
 }
 
 /**
- * Translates the messages between the nodes of one run into trace messages. It claims only what a message says for
+ * Translates the messages between the nodes of one run into Raft's fields. It claims only what a message says for
  * certain.
  */
 export class Translator {
@@ -90,37 +90,39 @@ export class Translator {
    *
    * @throws UnreadableMessage
    */
-  sent(envelope: TrackedMessage, fields = this.names.unwrap(envelope.body)): PartialMessage | undefined {
-    const asked = this.others.askedBy(envelope);
-    const kind = asked !== undefined || this.others.isDeclared(envelope) ? undefined : this.kindOf(envelope, fields);
-    if (kind === undefined && this.types?.holdsBatch(envelope.body))
+  sent(named: Named, fields = this.names.unwrap(named.body)): PartialMessage | undefined {
+    const asked = this.others.askedBy(named);
+    const kind = asked !== undefined || this.others.isDeclared(named) ? undefined : this.kindOf(named, fields);
+    if (kind === undefined && this.types?.holdsBatch(named.body))
       throw new UnreadableMessage("a message holds a batch of Raft's messages; write a decoder that returns each one");
-    if (kind === 'RequestVoteResponse') return this.vote(envelope, fields);
-    if (kind === 'AppendEntriesResponse') return this.acknowledgement(envelope, fields);
+    if (kind === 'RequestVoteResponse') return this.vote(named, fields);
+    if (kind === 'AppendEntriesResponse') return this.acknowledgement(named, fields);
     const author = fields.get(kind === 'RequestVote' ? 'candidateid' : 'leaderid');
-    const isRelayed = author !== envelope.writer && this.nodes.includes(author as NodeId);
-    if (kind === undefined || isRelayed) return this.other(envelope, fields, asked);
-    const request =
-      kind === 'AppendEntries' ? this.appendEntries(envelope, fields) : this.requestVote(envelope, fields);
-    this.others.noteRequest(envelope, request);
+    const isRelayed = author !== named.link.from && this.nodes.includes(author as NodeId);
+    if (kind === undefined || isRelayed) return this.other(named, fields, asked);
+    const request = kind === 'AppendEntries' ? this.appendEntries(named, fields) : this.requestVote(named, fields);
+    this.others.noteRequest(named, request);
     return request;
   }
 
-  delivered({ writer, dest, body }: TrackedMessage, message: PartialMessage): void {
+  delivered({ link: { from: writer, to: dest }, asks }: Named, message: PartialMessage): void {
     // A heartbeat of its own type has no number, and its answer acknowledges nothing.
     if ((message.type !== 'RequestVote' && message.type !== 'AppendEntries') || message.rpcNumber === undefined) return;
     const open = this.open.get(dest) ?? new OpenRequests();
     this.open.set(dest, open);
     open.delivered(`${writer} ${message.type}`, message);
-    if (isId(body.msg_id)) open.delivered(`${writer} #${body.msg_id}`, message);
+    if (isId(asks)) open.delivered(`${writer} #${asks}`, message);
   }
 
-  private kindOf(envelope: TrackedMessage, fields: Fields): MessageKind | undefined {
+  private kindOf(named: Named, fields: Fields): MessageKind | undefined {
     const { names, types } = this;
-    const { writer, dest, body } = envelope;
-    const id = body.in_reply_to;
+    const {
+      link: { from: writer, to: dest },
+      body,
+      answers: id,
+    } = named;
     const request = isId(id) ? this.openAt(writer, `${dest} #${id}`)?.peek(`${dest} #${id}`) : undefined;
-    const kind = types ? types.kindOf(envelope, fields, request !== undefined) : names.kindsOf(body.type)[0];
+    const kind = types ? types.kindOf(named, fields, request !== undefined) : names.kindsOf(body.type)[0];
     if (kind === undefined) {
       const answer = request && ANSWER_TO[request.type];
       return answer && body.type !== 'error' && names.get(fields, answer, 'term') !== undefined ? answer : undefined;
@@ -141,31 +143,26 @@ export class Translator {
     const mayAsk = asks || (!isVote && names.get(fields, kind, 'entries') !== undefined);
     if (outcome === undefined ? isReply && !mayAsk : isReply || !mayAsk) return ANSWER_TO[kind];
     // A leader's first request may have nothing but zeros, which it omits.
-    return isVote || mayAsk || fields.has('leaderid') || this.others.mayLead(envelope, fields) ? kind : undefined;
+    return isVote || mayAsk || fields.has('leaderid') || this.others.mayLead(named, fields) ? kind : undefined;
   }
 
   /** Translates a message that is none of Raft's four kinds. A pre-vote explains nothing, and is dropped. */
-  private other(envelope: TrackedMessage, fields: Fields, asked: OtherRequest | undefined): PartialMessage | undefined {
-    const { body } = envelope;
+  private other(named: Named, fields: Fields, asked: OtherRequest | undefined): PartialMessage | undefined {
+    const { body, answers } = named;
     if (typeof body.type === 'string' && normalizeName(body.type).includes('prevote')) {
-      const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
+      const isAnswer = answers || this.names.get(fields, 'RequestVoteResponse', 'granted');
       this.preVotes[isAnswer ? 'answers' : 'requests'] = true;
-      if (!isAnswer) this.others.asks(envelope, { type: body.type, isHeartbeat: false, isIgnored: true });
+      if (!isAnswer) this.others.asks(named, { type: body.type, isHeartbeat: false, isIgnored: true });
       return undefined;
     }
     // A server's answer to a pre-vote has no type.
-    if (
-      this.types &&
-      this.preVotes.requests &&
-      body.in_reply_to &&
-      this.types.kindByFields(fields) === 'RequestVoteResponse'
-    )
+    if (this.types && this.preVotes.requests && answers && this.types.kindByFields(fields) === 'RequestVoteResponse')
       return undefined;
     const isRaft = (type: unknown) => (this.types?.read(String(type)) ?? this.names.kindsOf(type)).length > 0;
-    return this.others.read(envelope, fields, asked, body.type !== undefined && !isRaft(body.type));
+    return this.others.read(named, fields, asked, body.type !== undefined && !isRaft(body.type));
   }
 
-  private requestVote({ id, writer }: TrackedMessage, fields: Fields): PartialMessage {
+  private requestVote({ number: id, link: { from: writer } }: Named, fields: Fields): PartialMessage {
     const { seen, indexes } = this;
     const term = this.term(fields, 'RequestVote');
     const preVote = isSet(this.names.get(fields, 'RequestVote', 'preVote'));
@@ -180,7 +177,7 @@ export class Translator {
     return { type: 'RequestVote', term, ...(preVote && { preVote }), lastLogIndex, lastLogTerm, rpcNumber: id };
   }
 
-  private appendEntries({ id, writer, dest }: TrackedMessage, fields: Fields): PartialMessage {
+  private appendEntries({ number: id, link: { from: writer, to: dest } }: Named, fields: Fields): PartialMessage {
     const { indexes, names } = this;
     const term = this.term(fields, 'AppendEntries');
     const given = names.get(fields, 'AppendEntries', 'entries');
@@ -237,18 +234,18 @@ export class Translator {
     return isPrevious ? listed.slice(at + 1) : listed;
   }
 
-  private vote(envelope: TrackedMessage, fields: Fields): PartialMessage {
+  private vote(named: Named, fields: Fields): PartialMessage {
     const type = 'RequestVoteResponse';
     const granted = this.outcome(fields, 'granted');
-    const { term, request } = this.answered(envelope, fields, 'RequestVote', granted);
+    const { term, request } = this.answered(named, fields, 'RequestVote', granted);
     const marked = this.names.get(fields, type, 'preVote');
     const preVote = request?.type === 'RequestVote' ? request.preVote : isSet(marked);
     const { preVotes } = this;
     preVotes.markedAnswers ||= marked !== undefined;
     const mayBePreVote =
       (preVotes.marked && request === undefined && !preVotes.markedAnswers) ||
-      (preVotes.requests && !preVotes.answers && (request === undefined || !isId(envelope.body.in_reply_to)));
-    this.unmapped.note({ fields, writer: envelope.writer }, type, { granted });
+      (preVotes.requests && !preVotes.answers && (request === undefined || !isId(named.answers)));
+    this.unmapped.note({ fields, writer: named.link.from }, type, { granted });
     this.unclearVotes += Number(granted === true && mayBePreVote);
     return {
       type,
@@ -259,13 +256,13 @@ export class Translator {
     };
   }
 
-  private acknowledgement(envelope: TrackedMessage, fields: Fields): PartialMessage {
+  private acknowledgement(named: Named, fields: Fields): PartialMessage {
     const type = 'AppendEntriesResponse';
     const success = this.outcome(fields, 'success');
-    this.unmapped.note({ fields, writer: envelope.writer }, type, { success });
+    this.unmapped.note({ fields, writer: named.link.from }, type, { success });
     const given = this.number(fields, type, 'matchIndex');
     this.seen.matchIndex ||= Boolean(given) || this.names.mapping[type]?.matchIndex !== undefined;
-    const { term, request } = this.answered(envelope, fields, 'AppendEntries', success);
+    const { term, request } = this.answered(named, fields, 'AppendEntries', success);
     const answer = { type, term, success, rpcNumber: request?.rpcNumber } as const;
     const { prevLogIndex, entries, entryCount = entries?.length } = request?.type === 'AppendEntries' ? request : {};
     if (success === false) return { ...answer, prevLogIndex };
@@ -273,10 +270,10 @@ export class Translator {
     // Trust `matchIndex` only once it has been non-zero or is in the mapping: some nodes send the field but never set
     // it.
     const mayExceedEnd = (value: unknown) => this.indexes.mayExceed(end ?? 0, value);
-    const isElsewhere = given === undefined && this.unmapped.hasIndex(fields, envelope.writer, mayExceedEnd);
+    const isElsewhere = given === undefined && this.unmapped.hasIndex(fields, named.link.from, mayExceedEnd);
     // If the request is known, only an index past its end is news.
     const mayBeMatch = (value: unknown) => (end === undefined ? this.indexes.keepsUp(value) : mayExceedEnd(value));
-    this.unmapped.note({ fields, writer: envelope.writer }, type, { matchIndex: given }, mayBeMatch);
+    this.unmapped.note({ fields, writer: named.link.from }, type, { matchIndex: given }, mayBeMatch);
     if (given !== undefined && this.seen.matchIndex) {
       this.seen.acceptedIndex ||= success === true;
       return Object.assign(answer, { matchIndex: this.indexes.matchIndex(given, entryCount ? end : undefined) });
@@ -289,7 +286,7 @@ export class Translator {
 
   /** The term of a response, and its request if that is unambiguous. */
   private answered(
-    { writer, dest, body }: TrackedMessage,
+    { link: { from: writer, to: dest }, answers }: Named,
     fields: Fields,
     type: Request['type'],
     agrees: boolean | undefined,
@@ -297,8 +294,8 @@ export class Translator {
     const open = this.open.get(writer);
     const given = this.number(fields, ANSWER_TO[type], 'term');
     const only = open?.answered(`${dest} ${type}`);
-    const key = `${dest} #${body.in_reply_to}`;
-    const request = isId(body.in_reply_to) ? this.openAt(writer, key)?.answered(key) : undefined;
+    const key = `${dest} #${answers}`;
+    const request = isId(answers) ? this.openAt(writer, key)?.answered(key) : undefined;
     if (request?.type === type) {
       // Use the request's term if it is higher and the response agrees: a node may fill in its response before it
       // adopts that term.
@@ -311,7 +308,7 @@ export class Translator {
     const mayHaveIndex = () =>
       this.seen.matchIndex ||
       this.unmapped.hasAny(fields, ANSWER_TO[type], (value) => this.indexes.mayExceed(0, value));
-    const answersEach = !isId(body.in_reply_to) && (type === 'RequestVote' || !mayHaveIndex());
+    const answersEach = !isId(answers) && (type === 'RequestVote' || !mayHaveIndex());
     return answersEach && only?.term === term ? { term, request: only } : { term };
   }
 
@@ -346,7 +343,7 @@ export class Translator {
     return Boolean(value);
   }
 
-  /** Normalizes the term of a log's last entry. For an empty log, nodes send 0, -1 or nothing; the trace uses 0. */
+  /** Normalizes the term of a log's last entry. For an empty log, nodes send 0, -1 or nothing; Assay uses 0. */
   private termAt(index: number | undefined, term: number | undefined): number | undefined {
     if (index !== undefined && index <= this.indexes.empty) return 0;
     return term === undefined ? undefined : Math.max(0, term);

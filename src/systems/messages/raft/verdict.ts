@@ -1,8 +1,10 @@
-import type { Anomaly, CheckResult, JudgedProperty, MarkedFinding } from 'assay/plugin';
-import { count, enumerated, grouped, markedIn, RAFT_MESSAGES } from 'assay/plugin';
+import type { Anomaly, CheckResult, JudgedProperty } from 'assay/plugin';
+import { count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
+import type { RaftJudge } from '../../../conformance/quorum/raft/judge.js';
 import type { MessageProperty } from '../../../core/contracts/peer-messages.js';
 import { OF_RAFT, OF_RAFT_MESSAGES } from '../../../core/contracts/raft-properties.js';
 import type { Unread } from '../peer-reader.js';
+import { verdictOnMessages } from '../verdict.js';
 import { type Doubt, type DoubtSettings, isVoid } from './doubts.js';
 import { type FindingSettings, findingsOf } from './findings.js';
 import { adapterFieldsOf, MESSAGE_KINDS, type NameMapping, sourceOf } from './mapping.js';
@@ -38,8 +40,8 @@ const EVIDENCE: Readonly<Record<MessageProperty, readonly [unit: string, ifNone:
 /** Messages show every violation of these. They show neither a follower's log nor what a node applies. */
 const SHOWN: readonly string[] = ['ElectionSafety', 'CommitQuorum', 'VoteOnce'];
 
-/** Builds the result of the check of messages, for servers and for Maelstrom nodes. */
-export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
+/** Builds the result of the check of Raft's messages, for servers and for Maelstrom nodes. */
+export function verdictOnRaft(evidence: Evidence): CheckResult | undefined {
   const { reading, doubts, isStrict, isOptional, explained } = evidence;
   const all = [...reading.groups.values()];
   const groups = all.filter(({ tally }) => tally.judged > 0);
@@ -50,10 +52,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   // A hunt can follow a departure with faults only once the load has begun.
   const isEarly = ({ fromUs = 0 }: Anomaly): number => Number(fromUs < (reading.settings.loadUs?.() ?? 0));
   const leads = firstOfEachKind(departures.toSorted((one, other) => isEarly(one) - isEarly(other)));
-  const excused = groups
-    .flatMap(({ trace }) => trace.conclude().marked ?? [])
-    .filter(({ kind }) => !isVoid(kind, doubts));
-  const marked = [...leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' })), ...excused];
+  const excused = groups.flatMap(({ judge }) => judge.findings.marked()).filter(({ kind }) => !isVoid(kind, doubts));
   const unread = evidence.unread?.why ?? whyUnread(all, groups, evidence);
   const properties = (Object.keys(EVIDENCE) as MessageProperty[]).map((name) => judged(name, groups, evidence, unread));
   const facts = {
@@ -63,54 +62,36 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     ...(sum('unreadable') > 0 && { unreadable: sum('unreadable') }),
     ...(sum('late') > 0 && { 'not judged': sum('late') }),
     ...(groups.length > 1 && { groups: groups.length }),
-    ...(groups.length > 0 && { trace: groups.map(({ trace }) => trace.file.described).join(', ') }),
+    ...(groups.length > 0 && { trace: groups.map(({ log }) => log.file.described).join(', ') }),
     ...(explained + voided > 0 && { 'findings that another reading explains': explained + voided }),
     ...(unread === undefined ? factsOfRules(groups, properties) : { 'not read': unread }),
     ...countsOf(groups, ({ allowed }) => [...allowed].map(([name, times]) => [`allowed: ${name}`, times])),
-    ...countsOf(groups, ({ broken }) => Object.entries(broken)),
+    ...countsOf(groups, ({ findings }) => Object.entries(findings.violations.byRule())),
     ...Object.fromEntries(leads.map(({ kind, story }) => [`warning: ${kind}`, story.join(' ')])),
   };
-  const coverage = reading.settings.ofServers && groups.length > 0 && { coverage: reading.coverage.conclude() };
-  const base = { checker: RAFT_MESSAGES, facts, properties, anomalies: [], ...markedIn([{ marked }]), ...coverage };
-  const say = (...sentences: string[]): string => [...sentences, ...remarksOf(all, violations, leads)].join(' ');
-
-  if (violations.length > 0) {
-    const rules = [...new Set(violations.map(({ kind }) => kind))].join(', ');
-    const summary = say(`The messages show a violation of Raft (${rules}): ${violations[0]?.title}.`);
-    return { ...base, verdict: 'invalid', summary, anomalies: violations };
-  }
   const half = doubts.find(({ line }) => line?.quorums);
-  const warnings = [
-    ...leads.map(
-      ({ kind, title }) =>
-        `Departure from ${kind}: ${title}${half && kind === 'CommitByHalf' ? `; ${describeDoubt(half, reading)}` : ''}.`,
-    ),
-    ...excused.map(({ kind, title }) => `Possible violation of ${kind}: ${title}.`),
-  ];
   // Assay tries the messages of Maelstrom nodes unasked.
   const isAsked = isStrict === true || reading.settings.ofServers;
-  if (unread !== undefined) {
-    const summary = say(`Not checked: ${unread}.`, ...warnings);
-    const reason =
-      evidence.unread || sum('others') + sum('unreadable') > 0 || unread.includes('mapping')
-        ? 'undecided'
-        : 'thin-evidence';
-    return isAsked && !evidence.unread?.isByAssay
-      ? { ...base, verdict: 'unknown', reason, summary, lacks: unread }
-      : { ...base, verdict: 'valid', caveat: 'not-judged', summary, lacks: unread };
-  }
-  if (isAsked && sum('unreadable') > 0)
-    return {
-      ...base,
-      verdict: 'unknown',
-      reason: 'undecided',
-      summary: say('Not all was checked.', ...warnings),
-      lacks: 'not all messages could be read',
-    };
-  const inGroups = groups.length > 1 ? ` in ${groups.length} Raft groups` : '';
-  const summary = say(...warnings, `${count(sum('judged'), 'message')}${inGroups} break no safety property of Raft.`);
-  const warns = warnings.length + sum('unreadable') + sum('late') > 0;
-  return { ...base, verdict: 'valid', summary, ...(warns && { caveat: 'warning' }), ...firstStepOf(leads) };
+  const isThin = !evidence.unread && sum('others') + sum('unreadable') === 0 && !unread?.includes('mapping');
+  const partial =
+    isAsked && sum('unreadable') > 0 ? { why: 'not all messages could be read', isPartial: true } : undefined;
+  return verdictOnMessages({
+    checker: RAFT_MESSAGES,
+    protocol: 'Raft',
+    judged: `${count(sum('judged'), 'message')}${groups.length > 1 ? ` in ${groups.length} Raft groups` : ''}`,
+    facts,
+    properties,
+    violations,
+    leads,
+    afterLead: ({ kind }) => (half && kind === 'CommitByHalf' ? `; ${describeDoubt(half, reading)}` : ''),
+    excused,
+    remarks: remarksOf(all, violations, leads),
+    unread:
+      unread === undefined ? partial : { why: unread, isThin, isByAssay: !isAsked || !!evidence.unread?.isByAssay },
+    skipsSome: sum('unreadable') + sum('late') > 0,
+    ...(reading.settings.ofServers && groups.length > 0 && { coverage: reading.coverage.conclude() }),
+    ...firstStepOf(leads),
+  });
 }
 
 /** The cause, and the line that settles it where its user would write it. */
@@ -137,7 +118,7 @@ function judged(
   const times =
     unread !== undefined || isVoid(name, doubts)
       ? 0
-      : groups.reduce((sum, { trace }) => sum + (trace.evidence().checked[name] ?? 0), 0);
+      : groups.reduce((sum, { judge }) => sum + (judge.findings.timesChecked()[name] ?? 0), 0);
   // The doubts that a line settles come first, and explain those without one.
   const withLine = doubts.filter(({ line }) => line);
   const causes = (withLine.length > 0 ? withLine : doubts)
@@ -189,8 +170,8 @@ function misspeltIn(groups: readonly RaftGroup[]): string[] {
 
 /** The facts `checked RULE`, `in part: RULE` and `not checked: RULE`, for scripts. No tick depends on them. */
 function factsOfRules(groups: readonly RaftGroup[], properties: readonly JudgedProperty[]): CheckResult['facts'] {
-  const ofSteps = countsOf(groups, ({ checked }) =>
-    Object.entries(checked).flatMap(([rule, times]) =>
+  const ofSteps = countsOf(groups, ({ findings }) =>
+    Object.entries(findings.timesChecked()).flatMap(([rule, times]) =>
       rule in EVIDENCE ? [] : [[`in part: ${rule}`, times] as const],
     ),
   );
@@ -206,19 +187,18 @@ function typesOf(groups: readonly RaftGroup[]): string[] {
 
 function countsOf(
   groups: readonly RaftGroup[],
-  counts: (evidence: ReturnType<RaftGroup['trace']['evidence']>) => readonly (readonly [string, number])[],
+  counts: (judge: RaftJudge) => readonly (readonly [string, number])[],
 ): Record<string, number> {
   const sums: Record<string, number> = {};
-  for (const { trace } of groups)
-    for (const [name, times] of counts(trace.evidence())) sums[name] = (sums[name] ?? 0) + times;
+  for (const { judge } of groups) for (const [name, times] of counts(judge)) sums[name] = (sums[name] ?? 0) + times;
   return sums;
 }
 
 function remarksOf(groups: readonly RaftGroup[], violations: readonly Anomaly[], leads: readonly Anomaly[]): string[] {
   const hasFindings = violations.length + leads.length > 0;
-  const remarks = groups.flatMap(({ tally, translator: { indexes, names }, trace: { file } }) => [
+  const remarks = groups.flatMap(({ tally, translator: { indexes, names }, log: { file }, settings }) => [
     !names.ofServers &&
-      !file.header.network?.durable &&
+      !settings.durable &&
       violations.some(({ fromUs = 0 }) => fromUs >= (tally.firstRestartUs ?? Number.POSITIVE_INFINITY)) &&
       'Nodes had been killed in a run without --durable. Raft is safe only if nodes keep their term, vote and log across a restart.',
     tally.unreadable > 0 &&

@@ -1,22 +1,22 @@
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { PeerConnection, PeerMessages } from '../../../../src/core/contracts/peer-messages.js';
 import { getOrAdd } from '../../../../src/core/kernel/maps.js';
-import { decoderOf } from '../../../../src/systems/decoders/formats.js';
-import { FactReader, type FactSettings } from '../../../../src/systems/messages/facts/translation.js';
+import type { PeerReader } from '../../../../src/systems/messages/peer-reader.js';
+import { type ReaderSettings, readerOf } from '../../../../src/systems/messages/reader-of.js';
 
 /** Servers that write JSON lines to each other. By default each message holds its own facts. */
 export class Transcript {
   readonly syncs = new Map<string, number>();
-  private readonly reader: FactReader;
+  private readonly reader: PeerReader<unknown>;
   private readonly links = new Map<string, { connection: PeerConnection; bytes: number }>();
   private timeUs = 0;
   private isWiped = false;
 
-  constructor(size = 3, declared: Partial<PeerMessages> = {}, settings: Partial<FactSettings> = {}) {
+  constructor(size = 3, declared: Partial<PeerMessages> = {}, settings: Partial<ReaderSettings> = {}) {
     const given: PeerMessages = { decoder: 'json-lines', facts: { said: ({ text }) => JSON.parse(text) }, ...declared };
     const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
     const mayHaveForgotten = (): boolean => this.isWiped;
-    this.reader = new FactReader(given, { nodes, decoder: decoderOf(given), ports: [], mayHaveForgotten, ...settings });
+    this.reader = readerOf(given, { system: 'test', nodes, ports: [], mayHaveForgotten, ...settings });
   }
 
   /** Writes a message on a connection of its own if `lane` is new. The result delivers it. */

@@ -10,7 +10,7 @@ it.each([
   const wire = new GroupWire('paxos');
   for (const [at, instance] of instances.entries()) {
     const facts = { instance, epoch: 1, proposed: { slot: slots[at], values: [7] } };
-    wire.noteFacts({ from: 'n1', to: 'n2', sentUs: at, type: 'Accept', facts });
+    wire.note({ type: 'Accept', facts });
   }
   expect(wire.hasEpochsPerSlot).toBe(wanted);
 });

@@ -5,10 +5,8 @@ import { Translator } from '../../../../src/systems/messages/raft/translator.js'
 const ack = { type: 'AppendEntriesResponse', term: 1, success: true, matchIndex: 2 };
 const translate = (value: unknown, ofServers = true) =>
   new Translator(['n1', 'n2'], {}, ofServers).sent({
-    id: 1,
-    writer: 'n1',
-    src: 'n1',
-    dest: 'n2',
+    number: 1,
+    link: { from: 'n1', to: 'n2' },
     body: namedBody(value),
   });
 

@@ -3,9 +3,7 @@ import { expect, it } from 'vitest';
 import { MessagesStep } from '../../../../src/run/diagnosis/doctor/messages-step.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
-import { decoderOf } from '../../../../src/systems/decoders/formats.js';
-import { mappingOf } from '../../../../src/systems/messages/raft/mapping.js';
-import { PeerReader } from '../../../../src/systems/messages/raft/translation.js';
+import { readerOf } from '../../../../src/systems/messages/reader-of.js';
 import { sized } from '../../../support/nightly.js';
 import { catalogueOf, REGISTERS } from '../../../support/short-adapters.js';
 import type { Bug } from '../maelstrom/raft/threaded-raft.js';
@@ -18,8 +16,7 @@ const DIALECTS_FOR_EACH = Number(process.env.ASSAY_DIALECTS ?? sized(1, 40));
 const GIVEN: PeerMessages = { decoder: 'json-lines', ports: 'all' };
 
 function judge({ nodes }: Script, traffic: readonly PeerTraffic[], given = GIVEN): CheckResult {
-  const [decoder, mapping] = [decoderOf(given), mappingOf(given, 'test')];
-  const reader = new PeerReader({ nodes, decoder, mapping, ports: [], durable: true, mayHaveForgotten: () => false });
+  const reader = readerOf(given, { system: 'test', nodes, ports: [], durable: true, mayHaveForgotten: () => false });
   for (const [timeUs, each] of traffic.entries()) reader.observe(timeUs, each);
   return reader.conclude();
 }

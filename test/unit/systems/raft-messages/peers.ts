@@ -1,8 +1,11 @@
 import { type CheckResult, type DecodedMessage, framed, type PartialMessage, type PeerDecoder } from 'assay/plugin';
-import { PeerReader, type ReaderSettings } from '../../../../src/systems/messages/raft/translation.js';
+import { type ConnectionSettings, PeerReader } from '../../../../src/systems/messages/peer-reader.js';
+import { type RaftSettings, RaftTranslation } from '../../../../src/systems/messages/raft/translation.js';
 import { DIALECTS } from '../maelstrom/raft/dialects.js';
 import { type Bug, runThreaded } from '../maelstrom/raft/threaded-raft.js';
 import { FIVE, THREE } from '../maelstrom/raft/wire.js';
+
+export type ReaderSettings = ConnectionSettings & RaftSettings;
 
 /** Each line is a decoded message. */
 const decoder: PeerDecoder = () =>
@@ -13,16 +16,13 @@ const decoder: PeerDecoder = () =>
 
 /** Shows a reader the bytes of a transcript. Each message has a connection of its own. */
 export class Peers {
-  readonly reader: PeerReader;
+  readonly reader: PeerReader<unknown>;
   timeUs = 0;
 
   constructor(settings: Partial<ReaderSettings> = {}) {
     const { nodes = THREE } = settings;
-    this.reader = new PeerReader({
-      ...{ nodes, decoder, mapping: {}, ports: [], durable: true },
-      mayHaveForgotten: () => false,
-      ...settings,
-    });
+    const all = { nodes, decoder, mapping: {}, ports: [], durable: true, mayHaveForgotten: () => false, ...settings };
+    this.reader = new PeerReader(all, new RaftTranslation(all));
   }
 
   wait(ms: number): void {

@@ -7,10 +7,10 @@ import { Translator } from '../../../../src/systems/messages/raft/translator.js'
 function translated(bodies: readonly Body[], mapping: object = {}, ofServers = true) {
   const translator = new Translator(['n1', 'n2'], checkedMapping(mapping, 'test'), ofServers);
   const messages = bodies.map((body, id) => {
-    const [src, dest] = body.in_reply_to ? ['n2', 'n1'] : ['n1', 'n2'];
-    const envelope = { id, writer: src, src, dest, body };
-    const message = translator.sent(envelope);
-    if (message) translator.delivered(envelope, message);
+    const [from, to] = body.in_reply_to ? ['n2', 'n1'] : ['n1', 'n2'];
+    const named = { number: id, link: { from, to }, body, asks: body.msg_id, answers: body.in_reply_to };
+    const message = translator.sent(named);
+    if (message) translator.delivered(named, message);
     return message;
   });
   return { messages, last: messages.at(-1), types: messages.map((each) => each?.type) };
@@ -121,7 +121,7 @@ describe('a mapping of snapshots and heartbeats', () => {
   function unpaired(mapping: object, ...bodies: (readonly ['n1' | 'n2', Body])[]) {
     const translator = new Translator(['n1', 'n2'], checkedMapping(mapping, 'test'), true);
     const messages = [['n1', { type: 'AppendEntries', ...append }] as const, ...bodies].map(([src, body], id) =>
-      translator.sent({ id, writer: src, src, dest: src === 'n1' ? 'n2' : 'n1', body }),
+      translator.sent({ number: id, link: { from: src, to: src === 'n1' ? 'n2' : 'n1' }, body }),
     );
     return {
       messages: messages.slice(1),

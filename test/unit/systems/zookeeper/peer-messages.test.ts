@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ConnectionEnd, PeerDecoder } from '../../../../src/core/contracts/peer-messages.js';
+import type { ConnectionEnd } from '../../../../src/core/contracts/peer-messages.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
-import { FactReader } from '../../../../src/systems/messages/facts/translation.js';
+import { readerOf } from '../../../../src/systems/messages/reader-of.js';
 import { packetReader } from '../../../../src/systems/zookeeper/packets.js';
 import { peerMessages } from '../../../../src/systems/zookeeper/peer-messages.js';
 
@@ -44,9 +44,9 @@ class Ensemble {
   private timeUs = 0;
   private isWiped = false;
   private readonly declared = peerMessages();
-  readonly reader = new FactReader(this.declared, {
+  readonly reader = readerOf(this.declared, {
     nodes: nodeIds(3),
-    decoder: this.declared.decoder as PeerDecoder,
+    system: 'zookeeper',
     ports: [],
     mayHaveForgotten: () => this.isWiped,
   });

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { MessageCoverage } from '../../../../../src/conformance/raft/reach/message-coverage.js';
+import { replayEvent } from '../../../../../src/core/history/raft/network-trace.js';
 import type { PartialMessage, PartialStep } from '../../../../../src/core/history/raft/schema.js';
+import { memoized } from '../../../../../src/core/kernel/maps.js';
 
 type Steps = readonly (readonly [node: string, step: PartialStep])[];
 
@@ -36,8 +38,9 @@ const N3_LEADS = appends('n3', 'n2', 2, [3, 1], [2]);
 
 function coverageOf(steps: readonly Steps[], groupOf = (_at: number) => '') {
   const coverage = new MessageCoverage();
+  const group = memoized(() => coverage.ofGroup());
   for (const [at, some] of steps.entries())
-    for (const [node, step] of some) coverage.observe({ ...step, node, timeUs: at, file: groupOf(at), line: 0 });
+    for (const [node, step] of some) replayEvent({ ...step, node, timeUs: at, file: '', line: 0 }, group(groupOf(at)));
   return coverage.conclude();
 }
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { QuorumFacts } from '../../../../../src/core/contracts/quorum-facts.js';
+import { factsOfRaft } from '../../../../../src/core/history/raft/facts.js';
 import type { PartialMessage } from '../../../../../src/core/history/raft/schema.js';
 import { fits, type MessagePattern } from '../../../../../src/core/ports/message-patterns.js';
 import { GroupWire } from '../../../../../src/run/context/trackers/cluster-view.js';
@@ -8,7 +9,7 @@ import { EpochNumbers, ofRaft } from '../../../../../src/run/context/trackers/st
 function cluster() {
   const wire = new GroupWire('paxos');
   const send = (from: string, to: string, facts: QuorumFacts<number>) => {
-    wire.noteFacts({ from, to, sentUs: 0, type: 'any', facts });
+    wire.note({ type: 'any', facts });
     const messages = wire.written({ from, to });
     for (const message of messages) wire.delivered({ from, to }, message);
     return messages;
@@ -54,5 +55,5 @@ it.each<[PartialMessage, MessagePattern, boolean]>([
   [{ type: 'RequestVoteResponse', term: 2, granted: undefined }, { granted: true }, true],
   [{ type: 'RequestVoteResponse', term: 2, granted: false, preVote: true }, { kind: 'PreVoteResponse' }, true],
 ])("Raft's %j fits %j: %s", (message, pattern, wanted) => {
-  expect(fits(ofRaft(message), [pattern])).toBe(wanted);
+  expect(fits(ofRaft(factsOfRaft(message)), [pattern])).toBe(wanted);
 });

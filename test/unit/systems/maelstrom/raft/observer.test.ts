@@ -47,7 +47,7 @@ describe('a broken rule', () => {
     });
   });
 
-  it('is found again, at the same line, in the saved trace', async () => {
+  it('is found again, at the same line, in the saved log', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'assay-messages-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'trace.ndjson');
@@ -241,11 +241,11 @@ describe("a user's mapping", () => {
   });
 });
 
-describe('the saved trace', () => {
+describe('the saved log', () => {
   it('has each entry once, however often the leader sends it', () => {
     const wire = new Wire().replicated();
     for (let length = 3; length <= 200; length++) wire.append('n0', 'n2', 1, [1, 0], Array(length).fill(1));
-    expect(wire.saved.join('').match(/digest/g)).toHaveLength(200);
+    expect(wire.saved.flatMap((line) => JSON.parse(line).facts?.proposed?.values ?? [])).toHaveLength(200);
     expect(brokenRules(wire.conclude())).toEqual([]);
   });
 

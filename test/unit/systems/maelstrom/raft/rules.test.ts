@@ -1,5 +1,6 @@
 import type { PartialStep } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
+import { nodeFactsOf } from '../../../../../src/core/history/raft/network-trace.js';
 import { TUTORIAL_MAPPING } from '../../../../../src/systems/messages/raft/mapping.js';
 import type { RaftContext } from '../../../../../src/systems/messages/raft/observer.js';
 import { brokenRules, EMPTY, FIVE, THREE, Wire } from './wire.js';
@@ -17,7 +18,7 @@ interface Pair {
 const TELLING: Partial<RaftContext> = {
   durable: true,
   mapping: TUTORIAL_MAPPING,
-  implied: ({ body }) => (body.step ? [body.step as PartialStep] : []),
+  implied: ({ body }) => (body.step ? nodeFactsOf(body.step as PartialStep) : undefined),
 };
 
 function restart(wire: Wire, node: string, recovered: object): void {
@@ -129,7 +130,7 @@ const PAIRS: readonly Pair[] = [
     title: 'n1 voted for n0 and for n2 in term 1',
     context: {
       durable: true,
-      implied: ({ body }) => (body.joined ? [{ name: 'InitState', joinedIndex: 0 }] : []),
+      implied: ({ body }) => (body.joined ? { started: { mayHaveForgotten: true } } : undefined),
     },
     play(wire, bug) {
       wire.answer(wire.ask('n0', 'n1', 1));
@@ -351,7 +352,9 @@ describe('a trace of messages', () => {
     ['n1', ['HandleRequestVoteRequest']],
   ])('lets the candidate n2 vote for another only if it may be no voter: %s is being removed', (removed, rules) => {
     const voters = [['n0', 'n1', 'n2'].filter((node) => node !== removed)];
-    const wire = new Wire({ implied: ({ body }) => (body.type === 'remove' ? [{ name: 'State', voters }] : []) });
+    const wire = new Wire({
+      implied: ({ body }) => (body.type === 'remove' ? nodeFactsOf({ name: 'State', voters }) : undefined),
+    });
     wire.write('n0', 'c1', { type: 'remove' });
     wire.ask('n2', 'n1', 1);
     wire.answer(wire.ask('n0', 'n2', 1));
@@ -396,11 +399,10 @@ describe('a trace of messages', () => {
       'n2 led term 2 without index 3 of term 1, which n0 had committed (raft-messages.ndjson, line 19)',
     );
     expect(anomalies[0]?.story[0]).toBe('n0 led term 1, and its commit index covered index 3 of term 1 (line 13).');
-    expect(JSON.parse(wire.saved[12] ?? '')).toMatchObject({ node: 'n0', name: 'Send', message: { leaderCommit: 3 } });
+    expect(JSON.parse(wire.saved[12] ?? '')).toMatchObject({ id: 13, from: 'n0', facts: { committed: { upTo: 3 } } });
     expect(JSON.parse(wire.saved[18] ?? '')).toMatchObject({
-      node: 'n2',
-      name: 'Send',
-      message: { type: 'AppendEntries' },
+      from: 'n2',
+      type: 'AppendEntries',
     });
   });
 
