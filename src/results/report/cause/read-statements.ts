@@ -6,7 +6,8 @@ import {
   QUORUM_WORDS,
   type QuorumWords,
 } from '../../../core/contracts/quorum-properties.js';
-import { RAFT_WORDS } from '../../../core/history/raft/facts.js';
+import { factsOfRaft, RAFT_WORDS } from '../../../core/history/raft/facts.js';
+import { type PartialMessage, type PartialTraceEvent, raftMessageSchema } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
@@ -14,8 +15,8 @@ import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { TRACE_FILE } from '../../store/results.js';
 import type { BrokenRule, Cause } from '../../story/cause.js';
 import { isWrongAnswer, provenAtUs } from '../../verdict/findings.js';
-import { type ParsedMessage, type ParsedStep, parseMessages } from '../messages/parse-messages.js';
-import { type TraceLine as Line, visitTrace } from '../messages/trace-lines.js';
+import { Deliveries } from '../messages/pair-arrivals.js';
+import { contentOf, type TraceLine as Line, type SentMessage, visitTrace } from '../messages/trace-lines.js';
 import { NearestItems } from '../run-view/nearest.js';
 import { type CausePictures, picturesOf } from './cause-pictures.js';
 import { citedBy } from './proof.js';
@@ -57,7 +58,7 @@ export async function readStatements(
   const file = recordedFile(join(folder, name));
   const { lines, sinceUs } = await linesAround(file, provenAtUs(anomaly), untilUs + 1_000_000, isCited);
   const words = protocol ? QUORUM_WORDS[protocol] : RAFT_WORDS;
-  const all = parseMessages(lines, !protocol).flatMap((each) => statementOf(each, words) ?? []);
+  const all = statementsOf(lines, words);
   // Each instance has a log of its own.
   const { instance } = all.findLast(({ id, to }) => to && (!protocol || cited.has(id)))?.facts ?? {};
   return { words, isRaft: !protocol, sinceUs, all: all.filter(({ facts, to }) => !to || facts.instance === instance) };
@@ -77,14 +78,26 @@ async function linesAround(file: string, atUs: Micros, untilUs: Micros, isCited:
   return { lines, sinceUs: (endOf(earlier) ?? -1) + 1 };
 }
 
-/** Undefined without sure facts. */
-function statementOf(parsed: ParsedMessage | ParsedStep, words: QuorumWords): Statement | undefined {
-  if ('name' in parsed) {
-    const said = tryOrUndefined(() => factsOfStep(parsed));
-    return said && { id: parsed.line, from: parsed.node, sentUs: parsed.timeUs, ...said };
-  }
-  const { facts, fields, isFormer, ...message } = parsed;
-  if (!facts || facts.isGuess || isFormer) return undefined;
-  const said = fields ? factsOfMessage(fields, facts) : { facts, label: describeFacts(facts, words).join(', ') };
-  return { ...message, ...said };
+function statementsOf(lines: readonly Line[], words: QuorumWords): Statement[] {
+  const deliveries = new Deliveries();
+  const contents = lines.map((line) => {
+    const content = contentOf(line, words === RAFT_WORDS);
+    if (content && content.kind !== 'step') deliveries.note(content, line);
+    return { content, sentUs: line.timeUs };
+  });
+  deliveries.pair();
+  return contents.flatMap(({ content, sentUs }) => {
+    if (content?.kind !== 'step') return (content?.kind === 'sent' && ofMessage(content.message, words)) || [];
+    const said = tryOrUndefined(() => factsOfStep(content.event as PartialTraceEvent));
+    return said ? { id: -1, from: content.event.node, sentUs, ...said } : [];
+  });
+}
+
+/** Undefined without sure facts. Only Raft's findings cite arrivals. */
+function ofMessage({ facts, fields, deliveryId, ...message }: SentMessage, words: QuorumWords): Statement | undefined {
+  if (message.isFormer || facts?.isGuess) return undefined;
+  if (words !== RAFT_WORDS) return facts && { ...message, facts, label: describeFacts(facts, words).join(', ') };
+  if (facts) return { ...message, deliveryId, ...factsOfMessage(fields as PartialMessage, facts) };
+  const { data } = raftMessageSchema.safeParse(fields);
+  return data && { ...message, deliveryId, ...factsOfMessage(data, factsOfRaft(data).facts) };
 }

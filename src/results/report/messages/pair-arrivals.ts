@@ -1,4 +1,6 @@
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Micros } from '../../../core/kernel/units.js';
+import type { LineContent, SentMessage, TraceLine } from './trace-lines.js';
 
 /** Identical messages sent within this time are in flight together. One that is sent later is a retransmission. */
 const TOGETHER_US = 5000;
@@ -23,4 +25,27 @@ export function pairArrivals(sentUs: readonly Micros[], arrivalsUs: readonly Mic
     if (arrived) received[arrived.index] = arrivalUs;
   }
   return received;
+}
+
+/** Collects sendings and arrivals, which may be anywhere in a file, and then tells each message when it has arrived. */
+export class Deliveries {
+  private readonly copies = new Map<string, { readonly sent: SentMessage[]; readonly arrivals: TraceLine[] }>();
+
+  note(content: Exclude<LineContent, { kind: 'step' }>, line: TraceLine): void {
+    const { sent, arrivals } = getOrAdd(this.copies, content.key, () => ({ sent: [], arrivals: [] }));
+    if (content.kind === 'sent') sent.push(content.message);
+    else arrivals.push(line);
+  }
+
+  pair(): void {
+    for (const { sent, arrivals } of this.copies.values()) {
+      const lines = new Map(arrivals.toReversed().map(({ timeUs, number }) => [timeUs, number]));
+      const timesUs = pairArrivals(
+        sent.map(({ sentUs }) => sentUs),
+        arrivals.map(({ timeUs }) => timeUs),
+      );
+      for (const [at, each] of sent.entries())
+        Object.assign(each, { deliveredUs: timesUs[at], deliveryId: lines.get(timesUs[at] ?? -1) });
+    }
+  }
 }

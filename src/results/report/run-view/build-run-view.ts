@@ -15,7 +15,7 @@ import { causeOfRun } from '../../story/cause.js';
 import { readCausePictures } from '../cause/read-statements.js';
 import { ineffectiveByzantineTimes } from '../fault-effect.js';
 import { messageFileOf } from '../messages/message-file.js';
-import { readLoggedTraffic, readTraffic } from '../messages/read-traffic.js';
+import { readTraffic } from '../messages/read-traffic.js';
 import { BatchSelector } from '../phases/batch-selector.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
 import { crashLogOf, mainCrashOf } from './crash-log.js';
@@ -91,8 +91,9 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   const foci = focusTimesOf(run, limits.aroundUs);
   const isTraced = run.counts.traceEvents > 0;
   const messageFile = isTraced ? undefined : messageFileOf(folder, run);
+  // The other lines of a log of messages are what the judge was told, not what a node did.
   const traffic = messageFile
-    ? await readLoggedTraffic(join(folder, messageFile.name), messageFile.isRaft, foci)
+    ? { ...(await readTraffic(join(folder, messageFile.name), foci, messageFile.isRaft)), steps: [] }
     : await readTraffic(traceFile, foci);
   const machines = [...nodes, ...new Set(twins.map(({ node }) => twinOf(node)))];
   const logs = await readNodeLogs(folder, machines, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);

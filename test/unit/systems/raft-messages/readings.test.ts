@@ -52,6 +52,17 @@ class Servers extends Peers {
   }
 }
 
+it('two groups with the same leader and terms are told apart by their commands', () => {
+  const servers = new Servers();
+  for (let index = 0; index < 12; index++)
+    for (const shard of [1, 2]) {
+      servers.extra = { shard };
+      if (index === 0) servers.vote('n0', 'n1', 1);
+      servers.append('n0', 'n1', 1, [index, index && 1], [`${shard} ${index}`], index);
+    }
+  expect([servers.outcome, servers.result.facts.groups]).toEqual(['valid', 2]);
+});
+
 describe('two leaders of one term', () => {
   const lead = (servers: Servers, change: (at: number) => void): Servers => {
     for (const [at, leader] of ['n0', 'n1'].entries()) {
