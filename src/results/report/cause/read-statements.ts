@@ -83,13 +83,14 @@ function statementsOf(lines: readonly Line[], words: QuorumWords): Statement[] {
   const contents = lines.map((line) => {
     const content = contentOf(line, words === RAFT_WORDS);
     if (content && content.kind !== 'step') deliveries.note(content, line);
-    return { content, sentUs: line.timeUs };
+    return { content, line };
   });
   deliveries.pair();
-  return contents.flatMap(({ content, sentUs }) => {
+  return contents.flatMap(({ content, line: { number, timeUs: sentUs } }) => {
     if (content?.kind !== 'step') return (content?.kind === 'sent' && ofMessage(content.message, words)) || [];
     const said = tryOrUndefined(() => factsOfStep(content.event as PartialTraceEvent));
-    return said ? { id: -1, from: content.event.node, sentUs, ...said } : [];
+    // Earlier releases have numbered the messages of a log apart from its lines.
+    return said ? { id: words === RAFT_WORDS ? number : -1, from: content.event.node, sentUs, ...said } : [];
   });
 }
 

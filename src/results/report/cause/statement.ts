@@ -5,7 +5,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 
 /** What a node has shown of itself, in a message or in a step of its trace. The pictures of a cause have no other source. */
 export interface Statement {
-  /** The message's id in its file. -1 for a step. */
+  /** The line of its file, or the message's number in it. */
   readonly id: number;
   readonly from: NodeId;
   /** Absent for a step. */

@@ -1,4 +1,3 @@
-import type { Micros } from '../../../core/kernel/units.js';
 import { NearestItems } from '../run-view/nearest.js';
 import { SHARE_BEFORE_FOCUS } from './close-up.js';
 import type { FocusTime, LocalStep, Traffic } from './messages.js';
