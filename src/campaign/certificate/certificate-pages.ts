@@ -1,4 +1,4 @@
-import { hasUnhashedWords, unhashedText } from './format-1/pages.js';
+import { compareUnhashedPage } from './format-1/pages.js';
 import type { StoredCertificate } from './format-1/schema.js';
 import { renderCertificateHtml, renderCertificateText } from './render-certificate.js';
 import { sha256 } from './run-files.js';
@@ -23,25 +23,18 @@ export function hashPages(certificate: Certificate): Record<string, string> {
   return Object.fromEntries(Object.entries(CERTIFICATE_PAGES).map(([name, render]) => [name, sha256(render(draft))]));
 }
 
-/**
- * Compares a page with its certificate. Certificates from older versions of Assay have no page hashes. For those, the
- * page's text is compared with what those versions wrote, which leaves the HTML's style sheet unchecked.
- */
+/** Compares a page with its certificate. `same words`: its layout could not be compared. */
 export function comparePage(
   certificate: StoredCertificate,
   name: string,
   bytes: Buffer,
 ): 'same' | 'same words' | 'changed' {
   const { pages, digest } = certificate;
-  if (pages !== undefined) {
-    // Decode as Latin-1, which round-trips every byte.
-    const drafted = Buffer.from(bytes.toString('latin1').replace(digest, NO_DIGEST), 'latin1');
-    // Check the signer separately: the digest does not cover the signature, so the page may name a signer that was
-    // since removed from the certificate.
-    const isOfThis = bytes.includes(digest) && bytes.includes(signerOf(certificate));
-    return isOfThis && sha256(drafted) === pages[name] ? 'same' : 'changed';
-  }
-  if (name === CERTIFICATE_FILES.html)
-    return hasUnhashedWords(certificate, bytes.toString()) ? 'same words' : 'changed';
-  return bytes.equals(Buffer.from(unhashedText(certificate))) ? 'same' : 'changed';
+  if (pages === undefined) return compareUnhashedPage(certificate, name, bytes);
+  // Decode as Latin-1, which round-trips every byte.
+  const drafted = Buffer.from(bytes.toString('latin1').replace(digest, NO_DIGEST), 'latin1');
+  // Check the signer separately: the digest does not cover the signature, so the page may name a signer that was
+  // since removed from the certificate.
+  const isOfThis = bytes.includes(digest) && bytes.includes(signerOf(certificate));
+  return isOfThis && sha256(drafted) === pages[name] ? 'same' : 'changed';
 }

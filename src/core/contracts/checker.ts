@@ -98,9 +98,7 @@ export interface Anomaly {
    * distinguishes bugs that break the same rule.
    */
   readonly place?: string;
-  /** Like `formerKind`, for `place`. */
-  readonly formerPlace?: string;
-  /** The same, if it had several. The empty text stands for none. */
+  /** Like `formerKind`, for `place`. The empty text stands for none. */
   readonly formerPlaces?: readonly string[];
   /** What is wrong, without a full stop: "process 3 read k2 = 41, but k2 had held 42 since 1.004 s". */
   readonly title: string;

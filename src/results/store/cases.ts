@@ -7,8 +7,7 @@ export const caseResultSchema = z.object({
   /**
    * - `passed`: the messages show that its situation arose, and no violation followed.
    * - `failed`: the run's first violation came while it was played. For a case of the suite, its own rule was broken.
-   * - `departed`: a witness or a check saw a node depart from the rule, and no violation followed. Older versions stored
-   *   that as `not-reached`, with a `departure`.
+   * - `departed`: a witness or a check saw a node depart from the rule, and no violation followed.
    * - `not-reached`: a step stalled in each attempt, or another violation ended the case. It has a `departure` if the cluster
    *   did not recover in time, which may be mere slowness.
    * - `ruled-out`: the server lacks a feature that the situation needs.

@@ -24,7 +24,7 @@ const caveatCountSchema = z.object({
   expected: z
     .enum(EXPECTED_EFFECTS)
     .optional()
-    .describe('Present if these are expected effects of a fault, which need no review. Absent before version 1.0.'),
+    .describe('Present if these are expected effects of a fault, which need no review.'),
   checker: z.string(),
   message: z
     .string()

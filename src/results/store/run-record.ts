@@ -31,7 +31,6 @@ const anomalySchema = z.object({
   kind: z.string(),
   formerKind: z.string().optional(),
   formerCheckers: z.array(z.string()).readonly().optional(),
-  formerPlace: z.string().optional(),
   formerPlaces: z.array(z.string()).readonly().optional(),
   place: z.string().optional(),
   title: z.string(),

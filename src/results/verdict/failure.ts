@@ -22,9 +22,8 @@ export function sameName(one: string, other: string): boolean {
 /** Whether the finding is this failure, also by the names that an earlier release gave its rule, checker and place. */
 export function isFindingOf(wanted: FailureId, finding: Pick<Finding, 'checker' | 'anomaly'>): boolean {
   const seen = failureIn(finding);
-  const { formerKind, formerCheckers = [seen.checker], formerPlace, formerPlaces = [] } = finding.anomaly;
-  const place =
-    [formerPlace, ...formerPlaces].find((each) => each !== undefined && each === wanted.place) ?? seen.place;
+  const { formerKind, formerCheckers = [seen.checker], formerPlaces = [] } = finding.anomaly;
+  const place = formerPlaces.find((each) => each === wanted.place) ?? seen.place;
   const former = formerKind === undefined ? [] : formerCheckers.map((checker) => ({ rule: formerKind, checker }));
   return [seen, ...former].some((names) => sameFailure(wanted, { ...names, place }));
 }

@@ -24,8 +24,8 @@ export function matches(
   const seen = isFinding ? failureIn(violation) : violation;
   const isSame = isFinding ? isFindingOf(stored, violation) : sameFailure(stored, seen);
   if (closeness === 'exact') {
-    const { formerPlace = seen.place, formerPlaces = [] } = isFinding ? violation.anomaly : {};
-    const places = [seen.place, formerPlace, ...formerPlaces];
+    const { formerPlaces = [] } = isFinding ? violation.anomaly : {};
+    const places = [seen.place, ...formerPlaces];
     // An entry without a place must not hide the failures that have one.
     return isSame && (places.includes(stored.place) || places.includes(stored.place ?? ''));
   }

@@ -1,16 +1,29 @@
 // The earliest certificates have no hashes of their pages, so `assay verify` compares the pages with these words. Do not reword them.
+
 import { count, grouped } from '../../../core/kernel/count.js';
 import { html } from '../../../results/report/page/markup.js';
 import { VERDICT_WORDS } from '../../../results/report/page/verdict-badge.js';
 import { readableTime } from '../../../results/report/page/verdict-banner.js';
+import { CERTIFICATE_FILES } from '../schema.js';
 import { signerOf } from '../seal.js';
 import type { StoredCertificate } from './schema.js';
 
 const HOW_TO_VERIFY =
   'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json';
 
+/** Compares a page with what was written for a certificate without `pages`. That leaves the HTML's style sheet unchecked. */
+export function compareUnhashedPage(
+  certificate: StoredCertificate,
+  name: string,
+  bytes: Buffer,
+): 'same' | 'same words' | 'changed' {
+  if (name === CERTIFICATE_FILES.html)
+    return hasUnhashedWords(certificate, bytes.toString()) ? 'same words' : 'changed';
+  return bytes.equals(Buffer.from(unhashedText(certificate))) ? 'same' : 'changed';
+}
+
 /** `certificate.txt` of a certificate without `pages`. */
-export function unhashedText(certificate: StoredCertificate): string {
+function unhashedText(certificate: StoredCertificate): string {
   const { verdict, statement, meaning, faults, notTested, runs } = certificate;
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
@@ -38,7 +51,7 @@ export function unhashedText(certificate: StoredCertificate): string {
 }
 
 /** Whether `page` has the words that `certificate.html` of a certificate without `pages` had. */
-export function hasUnhashedWords(certificate: StoredCertificate, page: string): boolean {
+function hasUnhashedWords(certificate: StoredCertificate, page: string): boolean {
   const { system, verdict, startedAt, statement, meaning, faults, notTested, runs } = certificate;
   const word = VERDICT_WORDS[verdict];
   const expected = html`Certificate: ${system}, ${word.toLowerCase()}

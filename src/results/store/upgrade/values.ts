@@ -27,5 +27,8 @@ function upgraded(value: unknown, key = '', isRepeated = true): unknown {
   if (Array.isArray(value)) return value.map((each) => upgraded(each, '', isRepeated && !NEVER_REPEATED.includes(key)));
   if (!isObject(value)) return value;
   if (GIVEN.includes(key)) return isRepeated && 'nemeses' in value ? withoutOlderSwitches(value) : value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, upgraded(each, name, isRepeated)]));
+  const fields = Object.entries(value).map(([name, each]) => [name, upgraded(each, name, isRepeated)]);
+  // An anomaly could have only one former place.
+  if ('formerPlace' in value) fields.push(['formerPlaces', [value.formerPlace, value.formerPlaces ?? []].flat()]);
+  return Object.fromEntries(fields);
 }

@@ -239,7 +239,9 @@ describe('a try', () => {
   });
 
   it('gives the present name of a failure that an older version has named', () => {
-    const record = runWith([check('crashes', { anomalies: [anomaly('panic', { place: 'new', formerPlace: 'old' })] })]);
+    const record = runWith([
+      check('crashes', { anomalies: [anomaly('panic', { place: 'new', formerPlaces: ['old'] })] }),
+    ]);
     const renamed = ['old', 'new'].map((place) => new TryWatch(RUN, { ...other, place }).conclude(record).renamed);
     expect(renamed).toEqual([{ ...other, place: 'new' }, undefined]);
   });

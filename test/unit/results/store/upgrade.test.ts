@@ -52,6 +52,12 @@ describe('format 1', () => {
     expect(failures?.[0]?.smallest?.replay).toBe('npx --no assay run raft');
   });
 
+  it('keeps the former place of an anomaly', () => {
+    const anomalies = [{ kind: 'panic', title: '', story: [], operations: [], place: 'new', formerPlace: 'old' }];
+    const { checks } = runOfFormat1({ checks: [{ ...check('crashes'), anomalies }] });
+    expect(checks[0]?.anomalies[0]?.formerPlaces).toEqual(['old']);
+  });
+
   it('keeps the switches of a run that may be played again off', async () => {
     const options = { ...RUN.options, thrifty: true };
     const { nemeses: _, ...schedule } = { ...options, format: 1, schedule: { faults: [] } };
