@@ -7,8 +7,8 @@ import type { Micros } from '../core/kernel/units.js';
 export const NO_INDEX = -1;
 
 /**
- * Parses each event once for all checkers that share the reader. Events and messages have many object shapes, so
- * reading their fields is many times slower than reading this object's.
+ * Parses each event once. Events and messages have many object shapes, so reading their fields is many times slower
+ * than reading this object's.
  */
 export class TraceReader {
   name = '';
@@ -21,7 +21,6 @@ export class TraceReader {
   /** Type of the message; '' if it has none. */
   type = '';
   timeUs: Micros = 0;
-  private latest: TraceEvent | undefined;
   private readonly nodeIndexes: ReadonlyMap<unknown, number>;
 
   constructor(nodes: readonly NodeId[]) {
@@ -33,9 +32,7 @@ export class TraceReader {
    * it is not a trace event.
    */
   read(event: RunEvent): TraceEvent | undefined {
-    if (event === this.latest) return this.latest;
     if (event.kind !== 'trace') return undefined;
-    this.latest = event;
     this.timeUs = event.timeUs;
     this.node = this.nodeIndexOf(event.node);
     const { name } = event;

@@ -6,7 +6,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import type { ViolationCollector } from './violations.js';
 
 /** What a checker knows at the end of a trace. */
-interface Findings {
+export interface TraceFindings {
   readonly checker: string;
   readonly facts: CheckResult['facts'];
   readonly coverage?: readonly Reached[];
@@ -32,7 +32,7 @@ interface Findings {
  * Decides the verdict on a trace: `invalid` if there is a violation, otherwise `unknown` if there is a reason for it,
  * otherwise `valid`.
  */
-export function verdictOnTrace(findings: Findings): CheckResult {
+export function verdictOnTrace(findings: TraceFindings): CheckResult {
   const { checker, facts, coverage, violations, ifInvalid, unknownReasons, tooLittle, ifValid, remark = '' } = findings;
   const { properties } = findings;
   const base = {

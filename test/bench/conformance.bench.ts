@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { raftStepsChecker } from '../../src/conformance/raft/raft-steps.js';
-import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
+import { raftCheckers } from '../../src/conformance/raft/checkers.js';
 import type { Checker } from '../../src/core/contracts/checker.js';
 import { decodeEvent } from '../../src/core/history/codec.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
@@ -21,8 +20,7 @@ const NODES = nodeIds(COUNT);
 
 /**
  * Measures how fast a trace is read and checked. A simulated run under faults writes its trace to a file, and the first
- * events (100,000 by default) are parsed and checked. For comparison, it also measures parsing alone and the other
- * trace checker.
+ * events (100,000 by default) are parsed and checked. For comparison, it also measures parsing alone.
  *
  * With a million events or more, it measures the memory of both checkers, which must not grow with the trace.
  *
@@ -47,8 +45,7 @@ export default async function conformanceBench(args: readonly string[]): Promise
     for (let round = 0; round < 3; round++) {
       judged.push(
         ['parsing alone', undefined],
-        ['raft-safety', raftSafety({ nodes: NODES })],
-        ['raft-steps', raftStepsChecker({ nodes: NODES, preVote: true, stickToLeader: true })],
+        ['raft-steps', raftCheckers({ nodes: NODES, inOrder: false }, { preVote: true, stickToLeader: true })[1]],
       );
     }
     const best = new Map<string, number>();

@@ -24,14 +24,8 @@ export function record(given: Partial<Simulated>, mutant?: string): Promise<Trac
   });
 }
 
-/** Feeds every event to both trace checkers, and returns the verdict of the step checker. */
+/** The check `parallel-raft-steps`, with this specification. */
 export function checker(specification = parallelRaft(SETTING), inOrder = true): Checker {
   const mapping = { ...parallelRaftMapping(SETTING, OPTIONS.trailingEntries), specification };
-  const both = parallelRaftCheckers({ nodes: NODES, inOrder }, OPTIONS, mapping);
-  return {
-    ...both[1],
-    observe(event) {
-      for (const each of both) each.observe(event);
-    },
-  };
+  return parallelRaftCheckers({ nodes: NODES, inOrder }, OPTIONS, mapping)[1];
 }

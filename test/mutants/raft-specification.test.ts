@@ -2,25 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { FEATURES, type Feature } from '../../spec/raft/features.js';
 import { type RaftSpecification, raft } from '../../spec/raft/raft.js';
 import { tracedRaft } from '../../spec/raft/traced.js';
-import { withSafetyChecker } from '../../src/conformance/engine/steps-checker.js';
-import { type RaftStepsContext, raftStepsChecker } from '../../src/conformance/raft/raft-steps.js';
-import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
-import type { Checker } from '../../src/core/contracts/checker.js';
+import { raftStepsChecker as checker } from '../../src/conformance/raft/raft-steps.js';
 import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
 import { record } from './raft-specification.setup.js';
-
-/** Feeds every event to both trace checkers, and returns the verdict of the step checker. */
-function checker(context: RaftStepsContext): Checker {
-  const both = withSafetyChecker(raftSafety(context), (secondOpinion) =>
-    raftStepsChecker({ ...context, secondOpinion }),
-  );
-  return {
-    ...both[1],
-    observe(event) {
-      for (const each of both) each.observe(event);
-    },
-  };
-}
 
 const OPTIONS = { electionTimeoutMs: 100, heartbeatMs: 30, snapshotEntries: 8, trailingEntries: 1 };
 const FAULTS =
@@ -56,12 +40,12 @@ const NOT_BY_THE_REFERENCE = ['AddServer'];
 const ONLY_GUARDS = ['TakeSnapshot', 'FollowerRead', 'LeaseRead', 'Compact', 'ReadIndex', 'ResumeLeadership'];
 
 describe('correct runs of Raft', () => {
-  it('take every step of the specification, and its invariants judge each leader', async () => {
+  it('take every step of the specification, and its invariants judge each leader and restart', async () => {
     const taken = new Set<string>();
     for (const { events, context } of correct) {
       const { verdict, coverage = [], facts } = await judged(checker(context), events);
       expect(verdict).toBe('valid');
-      expect(facts.cuts).toBe(1 + events.filter(({ name }) => name === 'BecomeLeader').length);
+      expect(facts.cuts).toBe(events.filter(({ name }) => name === 'BecomeLeader' || name === 'InitState').length - 1);
       for (const { name, times } of coverage) if (times > 0) taken.add(name);
     }
     const steps = [...TRACED.actions, ...TRACED.handlers].map(({ name }) => name);

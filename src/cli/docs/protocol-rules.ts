@@ -18,7 +18,7 @@ export function protocolRuleTopics(): Topic[] {
     ...topicsOf('Raft', [
       ...rulesOf(tracedRaft({ servers: 3, preVote: true })),
       ...Object.values(PARTIAL_RULES),
-      ...Object.entries(RAFT_SAFETY).map(([name, rule]) => ({ name, ...rule })),
+      ...named(RAFT_SAFETY),
     ]),
     ...topicsOf('PBFT', [...rulesOf(withAllFeatures(pbft)), ...Object.values(PBFT_SAFETY)]),
     ...topicsOf('ParallelRaft', [...rulesOf(withAllFeatures(parallelRaft)), ...named(PARALLEL_RAFT_SAFETY)]),
@@ -26,8 +26,8 @@ export function protocolRuleTopics(): Topic[] {
   ];
 }
 
-function named(statements: Readonly<Record<string, string>>): Omit<Rule, 'section'>[] {
-  return Object.entries(statements).map(([name, statement]) => ({ name, statement }));
+function named(rules: Readonly<Record<string, Omit<Rule, 'name'>>>): Rule[] {
+  return Object.entries(rules).map(([name, rule]) => ({ name, ...rule }));
 }
 
 function withAllFeatures(protocol: Protocol): Rules {

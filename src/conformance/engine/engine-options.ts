@@ -5,6 +5,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { TraceReader } from '../trace-reader.js';
 import type { FollowedNode } from './followed-node.js';
 import type { EventLocator } from './refusals.js';
+import type { SafetyChecker } from './safety-checker.js';
 
 export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly nodes: readonly NodeId[];
@@ -26,7 +27,7 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
    * real step, and later refusals of that node may be false positives.
    */
   readonly isOwn?: boolean | undefined;
-  /** The reader that parses the events. Pass one to share the parsing with other checkers. */
+  /** The reader that parses the events, if the mapping needs more of its fields. */
   readonly reader?: TraceReader | undefined;
   /**
    * Set for a trace that is read from files. Reports then show file positions instead of times, and times do not affect
@@ -37,6 +38,8 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
   /** Called around each event that is judged, for checks that read the specification's states. */
   readonly watcher?: EventHooks<Node, Message> | undefined;
+  /** A watcher that is also told of refused steps and violated invariants. */
+  readonly safety?: SafetyChecker<Node, Message> | undefined;
 }
 
 /** Callbacks before and after each event. They find the event in `node.current`. */
@@ -46,7 +49,10 @@ export interface EventHooks<Node, Message extends Addressed> {
 }
 
 export type WatchedNode<Node, Message extends Addressed> = Readonly<
-  Pick<FollowedNode<Node, Message, unknown>, 'self' | 'state' | 'current' | 'eventNumber'>
+  Pick<
+    FollowedNode<Node, Message, unknown>,
+    'self' | 'state' | 'current' | 'eventNumber' | 'starts' | 'isTraitor' | 'received' | 'shown'
+  >
 >;
 
 export interface WrittenTrace {

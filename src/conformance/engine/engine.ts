@@ -76,17 +76,23 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
   private readonly plain: PlainEventReader<Node, Message, Shared>;
   private current: FollowedNode<Node, Message, Shared> | undefined;
   private nowUs: Micros = 0;
+  private isFinished = false;
 
   constructor(private readonly options: EngineOptions<Node, Message, Shared>) {
-    const { nodes: ids, mapping, inOrder = false, reader = new TraceReader(ids), written } = options;
+    const { nodes: ids, mapping, inOrder = false, reader = new TraceReader(ids), written, safety } = options;
     const { specification, cutsAfter } = mapping;
     this.mapping = mapping;
     this.reader = reader;
     this.same = mapping.same ?? ((one, other) => canonicalText(one) === canonicalText(other));
     this.copy = compileCopier(specification.initial.nodes[0] as Node);
     this.rules = new RuleIndex(specification, cutsAfter ?? []);
-    this.refusals = new RefusedSteps(mapping as TraceMapping<Node, Message, unknown>, ids, written?.placeOf);
-    this.invariants = new InvariantChecker(specification, ids, this.refusals, () => this.place());
+    this.refusals = new RefusedSteps(
+      mapping as TraceMapping<Node, Message, unknown>,
+      ids,
+      written?.placeOf,
+      (refusal, kind) => safety?.refused(refusal, kind),
+    );
+    this.invariants = new InvariantChecker(specification, ids, this.refusals, () => this.place(), safety);
     this.plain = new PlainEventReader(specification, ids);
     this.nodes = specification.initial.nodes.map((state, self) => new FollowedNode(self, state, this));
     this.observed = ids.map(() => 0);
@@ -95,6 +101,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event), !written);
     this.receipts = new ReceivedWasSentCheck(options, this.nodes, this.sent, this.refusals);
     this.schedule = new StateCheckSchedule(cutsAfter ? undefined : () => this.cluster());
+    if (safety) safety.engine = this;
   }
 
   observe(observed: RunEvent): void {
@@ -128,18 +135,24 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     return this.mapping.digest?.(message) ?? hash32(canonicalText(message));
   }
 
-  /** Called once, after the last event. */
+  /** Called after the last event. */
   finish(): void {
+    if (this.isFinished) return;
+    this.isFinished = true;
     const { order } = this;
+    const { safety } = this.options;
     this.guarded(() => {
       // Check the invariants before flushing the buffered receipts. A killed process may not have recorded a send, and
       // then no cut after the flush is consistent.
       if (order?.isEmpty === false) this.cut();
       order?.flush();
       this.refusals.violations.step = undefined;
+      if (safety) safety.event = undefined;
       this.cut();
     });
+    if (safety) safety.event = undefined;
     if (this.failure === undefined) this.receipts.finish(this.misread);
+    safety?.finish?.();
   }
 
   private guarded(work: () => void): void {
@@ -154,7 +167,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     if (this.failure !== undefined) return;
     const node = this.nodes[read.node] as FollowedNode<Node, Message, Shared>;
     const { starts } = node;
-    const { watcher } = this.options;
+    const { watcher, safety } = this.options;
+    const { total: refused } = this.refusals;
     if (node.isTraitor) {
       this.ofTraitors++;
       return;
@@ -167,11 +181,19 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     this.nowUs = read.timeUs;
     this.current = node;
     this.refusals.violations.step = read.event;
+    if (safety) {
+      safety.event = read.event;
+      safety.nowUs = read.timeUs;
+    }
     try {
       node.begin(read);
       watcher?.beforeEvent(node);
+      safety?.beforeEvent(node);
       this.step(node, read);
       watcher?.afterEvent(node);
+      safety?.afterEvent(node);
+      if (safety && this.refusals.total > 0 && read.name !== 'Send' && read.name !== 'Receive')
+        this.schedule.afterSuspectEvent(this.refusals.total > refused);
       if (node.isTraitor) this.sent.excuse(read.node);
       if (node.starts !== starts) this.receipts.started(read.node, read.timeUs);
       if (this.schedule.follows(read.timeUs)) this.cut();
@@ -289,12 +311,14 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
   private cut(): void {
     const haveStarted = !this.mapping.starts || this.nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor);
     this.hasSkippedLastCut = !haveStarted || !this.receipts.areExplained;
-    if (this.hasSkippedLastCut) this.skippedCuts++;
-    else this.invariants.judgeCut(this.cluster(), this.nowUs);
+    if (!this.hasSkippedLastCut) this.invariants.judgeCut(this.cluster(), this.nowUs);
+    else if (this.refusals.total === 0) this.skippedCuts++;
   }
 
   private cluster(): Cluster<Node, Shared> {
-    return { nodes: this.nodes.map(({ state }) => state), shared: this.shared };
+    // A node that has left the specification may never make the changes that are expected of it.
+    const nodes = this.nodes.map((node) => (this.refusals.total > 0 ? node.asShown(node.state) : node.state));
+    return { nodes, shared: this.shared };
   }
 }
 

@@ -308,7 +308,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   /** The state without the changes that the trace has yet to show. */
-  private asShown(state: Node): Node {
+  asShown(state: Node): Node {
     const formers = this.expected.map(({ variable, former, along }) => ({ ...along, [variable]: former }));
     return Object.assign({}, state, ...formers.reverse());
   }

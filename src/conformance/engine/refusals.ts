@@ -37,10 +37,11 @@ export class RefusedSteps<Node, Message extends Addressed> {
     private readonly mapping: TraceMapping<Node, Message, unknown>,
     private readonly ids: readonly NodeId[],
     private readonly placeOf?: EventLocator,
+    private readonly onRefusal?: (refusal: RefusedStep<Node>, kind: string) => void,
   ) {}
 
   add(refusal: RefusedStep<Node>): void {
-    const { node, eventNumber, timeUs, rule, guard, variable = '', before } = refusal;
+    const { node, eventNumber, timeUs, rule, guard, variable = '' } = refusal;
     const { kinds = {} } = this.mapping;
     const kind =
       kinds[guard?.name ?? ''] ?? kinds[`${rule.name}.${variable}`] ?? kinds[variable] ?? kinds[rule.name] ?? rule.name;
@@ -52,9 +53,7 @@ export class RefusedSteps<Node, Message extends Addressed> {
       kind,
       title: `${id} ${refusal.did()} (${place ?? `event ${eventNumber} of ${id}`})`,
       story: [
-        `Before event ${eventNumber} of ${id}, at ${place ?? showTime(timeUs)}, it was ${this.state(before)}.`,
-        describeAllowed(id, this.named(refusal.allowed())),
-        `What happened: ${id} ${refusal.did()}.`,
+        ...this.story(refusal),
         ruleInWords(rule),
         ...(guard ? [`The guard that failed is ${guard.name}: ${guard.statement}`] : []),
       ],
@@ -63,6 +62,18 @@ export class RefusedSteps<Node, Message extends Addressed> {
       fromUs: timeUs,
       toUs: timeUs,
     }));
+    this.onRefusal?.(refusal, kind);
+  }
+
+  /** The node's state, what it was allowed to do, and what it did. */
+  story({ node, eventNumber, timeUs, before, allowed, did }: RefusedStep<Node>): string[] {
+    const id = this.ids[node] as NodeId;
+    const at = this.placeOf?.(node, eventNumber) ?? showTime(timeUs);
+    return [
+      `Before event ${eventNumber} of ${id}, at ${at}, it was ${this.state(before)}.`,
+      describeAllowed(id, this.named(allowed())),
+      `What happened: ${id} ${did()}.`,
+    ];
   }
 
   /** Replaces the specification's node names (n1, n2, …) in a text with the names from the trace. */

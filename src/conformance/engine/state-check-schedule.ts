@@ -7,12 +7,16 @@ import type { Micros } from '../../core/kernel/units.js';
  */
 const SMALL = 2048;
 
+/** After a refused step, this many events are each followed by a cut. Then the cuts become sparser. */
+const SUSPECT = 256;
+
 /** Decides after which events to take a cut, that is, to check the state invariants on the whole cluster. */
 export class StateCheckSchedule {
   steps = 0;
   /** Number of steps after which the default schedule skipped the cut, because the states were large. */
   thinned = 0;
   private isDue = false;
+  private suspects = 0;
   private nextAtStep: number;
   private size = { characters: 0, atStep: SMALL / 2 };
   /** Times of the faults that still await their cut. */
@@ -37,6 +41,12 @@ export class StateCheckSchedule {
     this.thinned += without;
     this.nextAtStep = this.steps + without;
     this.isDue = true;
+  }
+
+  /** Called for a change of state from the first refused step on, when any such change may break an invariant. */
+  afterSuspectEvent(isRefused: boolean): void {
+    const sparseness = Math.ceil(++this.suspects / SUSPECT);
+    if (this.suspects % (isRefused ? Math.ceil(sparseness / 16) : sparseness) === 0) this.isDue = true;
   }
 
   /** Whether to take a cut after the event at this time. Called once for each event. */

@@ -13,8 +13,6 @@ export interface StepsOptions<Node, Message extends Addressed, Shared> extends E
   readonly name: string;
   /** The protocol's name in a sentence: `Raft`. */
   readonly title: string;
-  /** The result of an independent check of the same invariants: see {@link withSafetyChecker}. */
-  secondOpinion?(budgetMs: number): CheckResult | Promise<CheckResult>;
   /**
    * Returns the coverage points to report. `ofSpecification` has the points for the specification's steps and guards,
    * and is reported unchanged by default.
@@ -34,7 +32,7 @@ export interface StepsOptions<Node, Message extends Addressed, Shared> extends E
 /** Checks that each event of a trace is a step of a specification, and that its invariants hold. */
 export function stepsChecker<Node, Message extends Addressed, Shared>(
   options: StepsOptions<Node, Message, Shared>,
-): Checker {
+): Omit<Checker, 'conclude'> & { conclude(): CheckResult } {
   const engine = new Engine(options);
   return {
     name: options.name,
@@ -43,50 +41,16 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
     hasViolation: () => engine.refusals.total > 0 || engine.invariants.violations.total > 0,
     observe: (event) => engine.observe(event),
     afterFault: ({ timeUs }) => engine.schedule.afterFault(timeUs),
-    conclude(budgetMs) {
+    conclude() {
       engine.finish();
-      const second = options.secondOpinion?.(budgetMs);
-      return second instanceof Promise
-        ? second.then((result) => verdictOf(engine, options, result))
-        : verdictOf(engine, options, second);
+      return verdictOf(engine, options);
     },
   };
-}
-
-/**
- * Pairs `safety`, a hand-written check of the invariants, with the steps checker. If the two disagree, the steps
- * checker reports a harness failure.
- */
-export function withSafetyChecker(
-  safety: Checker,
-  steps: (secondOpinion: Checker['conclude']) => Checker,
-): [safety: Checker, steps: Checker] {
-  let result: CheckResult | Promise<CheckResult> | undefined;
-  const conclude: Checker['conclude'] = (budgetMs) => {
-    result ??= safety.conclude(budgetMs);
-    return result;
-  };
-  const { name, reads } = safety;
-  const hasViolation = safety.hasViolation?.bind(safety);
-  const afterFault: Checker['afterFault'] = (event) => safety.afterFault?.(event);
-  return [
-    {
-      name,
-      reads,
-      class: safety.class,
-      hasViolation,
-      observe: safety.observe.bind(safety),
-      afterFault,
-      conclude,
-    },
-    steps(conclude),
-  ];
 }
 
 function verdictOf<Node, Message extends Addressed, Shared>(
   engine: Engine<Node, Message, Shared>,
   options: StepsOptions<Node, Message, Shared>,
-  second: CheckResult | undefined,
 ): CheckResult {
   const { name, title, nodes: ids, mapping } = options;
   const { events, foreign, unread, uncompared, unjudged, ofTraitors, refusals, invariants, skippedCuts } = engine;
@@ -108,9 +72,21 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   };
   const ofSpecification = engine.rules.coverage();
   const coverage = options.coverage?.(ofSpecification, engine) ?? ofSpecification;
-  const failure = refusals.total > 0 ? undefined : harnessFailure(engine, options, second);
-  if (failure !== undefined) {
-    return { checker: name, verdict: 'unknown', reason: 'harness', summary: failure, anomalies: [], facts, coverage };
+  const properties = options.isOwn
+    ? invariantsAsProperties(engine, options)
+    : options.safety?.propertiesOfSteps(facts.consumed);
+  if (refusals.total === 0 && engine.failure !== undefined) {
+    const summary = `The specification of ${title} or its mapping failed: ${engine.failure}.`;
+    return {
+      checker: name,
+      verdict: 'unknown',
+      reason: 'harness',
+      summary,
+      anomalies: [],
+      facts,
+      coverage,
+      ...(options.safety && properties && { properties }),
+    };
   }
   const consumed = `${count(events - ofTraitors, 'event')} of ${count(ids.length, 'node')}`;
   const silent = mapping.starts
@@ -127,7 +103,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     checker: name,
     facts,
     coverage,
-    ...(options.isOwn && { properties: invariantsAsProperties(engine, options) }),
+    ...(properties && { properties }),
     violations,
     marked: suspect ? found.anomalies().map((each) => ({ ...each, reason: 'incomplete-record' })) : [],
     tooLittle,
@@ -177,25 +153,4 @@ function invariantsAsProperties<Node, Message extends Addressed, Shared>(
     ...specification.invariants.map((rule) => judged(rule, { count: invariants.cuts, unit: 'state' }, lacks)),
     ...specification.stepInvariants.map((rule) => judged(rule, { count: schedule.steps, unit: 'step' })),
   ];
-}
-
-/** For a trace without a refused step: returns why the check itself cannot be trusted, or undefined if it can. */
-function harnessFailure<Node, Message extends Addressed, Shared>(
-  { failure, invariants, skippedCuts, foreign, unread }: Engine<Node, Message, Shared>,
-  { title, mapping: { specification } }: StepsOptions<Node, Message, Shared>,
-  second: CheckResult | undefined,
-): string | undefined {
-  if (failure !== undefined) return `The specification of ${title} or its mapping failed: ${failure}.`;
-  if (second === undefined) return undefined;
-  const [violated] = invariants.violations.anomalies();
-  if (violated !== undefined) {
-    if (second.verdict === 'invalid') return undefined;
-    return `The two checks disagree: according to the specification, ${violated.title} (${violated.kind}), but ${second.checker} finds no violation.`;
-  }
-  const names = [...specification.invariants, ...specification.stepInvariants].map(({ name }) => name);
-  const found = second.anomalies.find(({ kind }) => names.includes(kind));
-  // Report no disagreement if the engine skipped cuts or events: it may have missed the violation for that reason
-  // alone.
-  if (found === undefined || skippedCuts + foreign + unread > 0) return undefined;
-  return `The two checks disagree: according to ${second.checker}, ${found.title} (${found.kind}), but the specification allows every step and its invariants hold.`;
 }

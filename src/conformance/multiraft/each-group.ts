@@ -2,6 +2,7 @@ import { type Checker, type CheckResult, markedIn } from '../../core/contracts/c
 import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
+import { joinedProperties } from '../properties.js';
 
 export interface PerGroupOptions {
   /**
@@ -40,7 +41,12 @@ export function perGroupChecker(kinds: readonly PerGroupOptions[], create: () =>
       const results: (readonly [GroupId, CheckResult])[] = [];
       for (const [group, checkers] of groups)
         results.push([group, await (checkers[position] as Checker).conclude(budgetMs)]);
-      return { ...together(name, ifValid, results), ...markedIn(results.map(([, result]) => result)) };
+      const parts = results.map(([, result]) => result);
+      // A trace without groups still has the rows.
+      const properties = joinedProperties(
+        parts.length > 0 ? parts : [await (create()[position] as Checker).conclude(budgetMs)],
+      );
+      return { ...together(name, ifValid, results), ...markedIn(parts), properties };
     },
   }));
 }

@@ -1,4 +1,6 @@
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import { claim } from '../../core/contracts/property.js';
+import { OF_MULTIRAFT } from '../../core/contracts/property-catalogue.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { GroupId, SlotRange } from '../../core/history/multiraft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
@@ -185,6 +187,7 @@ class MultiRaftSafety implements Checker {
         answers: served,
         ...violations.byRule(),
       },
+      properties: [claim(OF_MULTIRAFT.ownership, served, 'answer', 'no client was answered')],
       violations,
       ifInvalid: 'A key may have belonged to two groups',
       unknownReasons: [served === 0 && 'The trace has no answer to a client, so no rule was checked.'],

@@ -1,9 +1,8 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
-import { stepsChecker, withSafetyChecker } from '../engine/steps-checker.js';
+import { stepsChecker } from '../engine/steps-checker.js';
 import { parallelRaftMapping } from './mapping.js';
-import { ParallelRaftReader } from './reader.js';
-import { parallelRaftSafety } from './safety/parallel-raft-safety.js';
+import { ParallelRaftSafety } from './safety/parallel-raft-safety.js';
 
 /** What the check of a trace must know about an implementation of ParallelRaft. */
 export interface ParallelRaftCheckSettings {
@@ -37,16 +36,16 @@ export function parallelRaftCheckers(
     Math.max(lookBehind, trailingEntries, KEPT),
   ),
 ): [safety: Checker, steps: Checker] {
-  const reader = new ParallelRaftReader(nodes);
-  return withSafetyChecker(parallelRaftSafety(nodes, reader), (secondOpinion) =>
+  const safety = new ParallelRaftSafety(nodes);
+  return [
+    safety.checker(),
     stepsChecker({
       name: 'parallel-raft-steps',
       title: 'ParallelRaft',
       nodes,
       inOrder,
-      reader,
       mapping,
-      secondOpinion,
+      safety,
       coverage: (classes) => classes.filter(({ kind, name }) => kind === 'action' || TRIED.test(name)),
       unknownReasons: (consumed, { rules }) => ({
         unknownReason:
@@ -54,5 +53,5 @@ export function parallelRaftCheckers(
           `Few rules were checked, because no node executed an entry. The trace has ${consumed}.`,
       }),
     }),
-  );
+  ];
 }

@@ -1,4 +1,4 @@
-import { logFrom } from '../../../spec/log.js';
+import { logFrom, prefix } from '../../../spec/log.js';
 import type { TracedEvent, TracedNode, TraceMapping } from '../../../spec/mapping.js';
 import {
   type Entry,
@@ -106,6 +106,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       node.refuse(
         'HandleSendLog',
         `to have ${entryName(due[position])} ${where}, as its leader does, not ${entryName(entries[position])}`,
+        withEntries({ log: prefix(node.state.log, from - 1), beyond: [] }, entries),
       );
     },
     AcceptEntries(node, { entries }) {

@@ -1,9 +1,7 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
-import { withSafetyChecker } from '../engine/steps-checker.js';
 import { pbftStepsChecker } from './pbft-steps.js';
-import { PbftReader } from './reader.js';
-import { pbftSafety } from './safety/pbft-safety.js';
+import { PbftSafety } from './safety/pbft-safety.js';
 
 /**
  * What the trace checkers must know about an implementation of PBFT. If a setting is absent, the rules that need it are
@@ -29,14 +27,12 @@ export interface PbftCheckSettings {
 
 /** The checkers for a complete trace of PBFT. */
 export function pbftCheckers(
-  { nodes, inOrder, virtualTime }: Omit<TraceContext<unknown>, 'options'>,
+  { nodes, inOrder, virtualTime, oneClock }: Omit<TraceContext<unknown>, 'options'> & { readonly oneClock?: boolean },
   { authentication, logWindow, checkpointInterval, statusMs, viewChangeTimeoutMs }: PbftCheckSettings,
 ): Checker[] {
-  const reader = new PbftReader(nodes);
   const isReference = inOrder && statusMs !== undefined;
-  const context = { nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference };
+  const context = { nodes, inOrder, oneClock, authentication, logWindow, checkpointInterval, statusMs, isReference };
   const timers = isReference && virtualTime ? { viewChangeTimeoutMs } : {};
-  return withSafetyChecker(pbftSafety({ nodes, inOrder, logWindow }, reader), (secondOpinion) =>
-    pbftStepsChecker({ ...context, ...timers, secondOpinion }, reader),
-  );
+  const safety = new PbftSafety(nodes, inOrder);
+  return [safety.checker(), pbftStepsChecker({ ...context, ...timers, safety })];
 }

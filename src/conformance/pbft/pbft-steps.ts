@@ -16,6 +16,7 @@ import { Mailbox } from './network/mailbox.js';
 import { ForgeryDetector } from './network/signatures.js';
 import { PbftCoverage } from './reach/coverage.js';
 import { PbftReader } from './reader.js';
+import type { PbftSafety } from './safety/pbft-safety.js';
 
 export interface PbftStepsContext {
   readonly nodes: readonly NodeId[];
@@ -41,8 +42,7 @@ export interface PbftStepsContext {
    * in its STATUS messages. Default: false.
    */
   readonly isReference?: boolean | undefined;
-  /** The result of `pbft-safety` for the same trace. */
-  readonly secondOpinion?: Checker['conclude'];
+  readonly safety?: PbftSafety | undefined;
   /** A bug to switch on in the specification. */
   readonly defect?: Defect | undefined;
   /** Makes the specification. Default: `pbft`. */
@@ -51,18 +51,6 @@ export interface PbftStepsContext {
 
 /** The log window L to assume if it is unknown: larger than in any real configuration. */
 const LARGE_WINDOW = 4096;
-
-/**
- * The invariants that both `pbft-steps` and `pbft-safety` check in full. The others cannot be compared, because the
- * specification sees neither the requests in a batch nor the service's state.
- */
-const JUDGED_BY_BOTH = [
-  'Agreement',
-  'AppliedContiguous',
-  'NewViewJustified',
-  'CommittedImpliesPrepared',
-  'WatermarksHold',
-];
 
 /**
  * The specification's bounds for checking a trace. Most are infinite, because the trace supplies the parameters of
@@ -91,20 +79,13 @@ export function tracedBounds(context: PbftStepsContext): PbftBounds {
  * specification. A replica counts as a traitor from its first `Turn` event whose `behaviour` is not null. Time is
  * linear in the length of the trace.
  */
-export function pbftStepsChecker(context: PbftStepsContext, reader = new PbftReader(context.nodes)): Checker {
-  const {
-    nodes,
-    statusMs,
-    inOrder = false,
-    oneClock,
-    isReference = false,
-    secondOpinion,
-    defect,
-    specify = pbft,
-  } = context;
+export function pbftStepsChecker(context: PbftStepsContext): Checker {
+  const { nodes, statusMs, inOrder = false, oneClock, isReference = false, safety, defect, specify = pbft } = context;
+  const reader = new PbftReader(nodes);
   const bounds = tracedBounds(context);
   const setting = settingOf(bounds, defect);
   const mailboxes = nodes.map(() => new Mailbox(setting, reader));
+  if (safety) safety.mailboxes = mailboxes;
   const signatures = isReference && inOrder ? new ForgeryDetector(mailboxes) : undefined;
   const cluster: SharedCheckState = { nodes, setting, reader, mailboxes, signatures };
   const statusUs = statusMs === undefined ? undefined : usFromMs(statusMs);
@@ -112,18 +93,6 @@ export function pbftStepsChecker(context: PbftStepsContext, reader = new PbftRea
   const viewChangeUs = viewChangeTimeoutMs && usFromMs(viewChangeTimeoutMs);
   const duties = new DutyChecker(cluster, { interval, statusUs, viewChangeUs, inOrder, isReference });
   const coverage = new PbftCoverage(cluster);
-
-  /**
-   * Prepares the result of `pbft-safety` for comparison with this check. Its anomalies are dropped if there are more
-   * than f traitors, or if one of them is of a kind that the specification cannot see. In both cases, the two checks
-   * may differ without either being wrong.
-   */
-  const comparable = (second: CheckResult): CheckResult => {
-    const isTolerated = mailboxes.filter(({ isTraitor }) => isTraitor).length <= setting.quorums.faulty;
-    return isTolerated && second.anomalies.every(({ kind }) => JUDGED_BY_BOTH.includes(kind))
-      ? second
-      : { ...second, anomalies: [] };
-  };
 
   const steps = stepsChecker({
     name: 'pbft-steps',
@@ -137,7 +106,7 @@ export function pbftStepsChecker(context: PbftStepsContext, reader = new PbftRea
     // replica.
     mapping: pbftMapping(cluster, specify(bounds, defect) as Specification<Replica, PbftMessage, Facts>),
     watcher: watcherOf(duties, coverage),
-    ...(secondOpinion && { secondOpinion: (budgetMs: number) => then(secondOpinion(budgetMs), comparable) }),
+    safety,
     coverage: (ofSpecification) => [...coverage.conclude(), ...ofSpecification],
     unknownReasons: (consumed, { receipts: { total: receipts } }) => ({
       unknownReason:
@@ -151,7 +120,7 @@ export function pbftStepsChecker(context: PbftStepsContext, reader = new PbftRea
       steps.afterFault?.(event);
       duties.timing.afterFault(event);
     },
-    conclude: (budgetMs) => then(steps.conclude(budgetMs), (result) => withDuties(result, duties)),
+    conclude: () => withDuties(steps.conclude(), duties),
   };
 }
 
@@ -175,11 +144,4 @@ function withDuties(ofSteps: CheckResult, duties: DutyChecker): CheckResult {
     summary: result.verdict === 'invalid' ? `${result.summary} ${summary}` : summary,
     anomalies: [...result.anomalies, ...lapses].sort((one, other) => (one.fromUs ?? 0) - (other.fromUs ?? 0)),
   };
-}
-
-function then(
-  result: CheckResult | Promise<CheckResult>,
-  change: (result: CheckResult) => CheckResult,
-): CheckResult | Promise<CheckResult> {
-  return result instanceof Promise ? result.then(change) : change(result);
 }

@@ -11,7 +11,7 @@ interface CommonFields {
 }
 
 /**
- * Parses each message once for both PBFT checkers. Parsing is a hot path, because each batch causes dozens of votes.
+ * Parses each message once. Parsing is a hot path, because each batch causes dozens of votes.
  */
 export class PbftReader extends TraceReader {
   /** Index of the replica that the message names as its author. Another replica may have forwarded it. */

@@ -3,11 +3,8 @@ import type { TraceSpecification, TraceSurvey } from '../../core/contracts/trace
 import { pbftStepProblem } from '../../core/history/pbft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { withSafetyChecker } from '../engine/steps-checker.js';
+import { pbftCheckers } from './checkers.js';
 import { readNewView, readViewChange, type ViewChangeRef } from './message.js';
-import { pbftStepsChecker } from './pbft-steps.js';
-import { PbftReader } from './reader.js';
-import { pbftSafety } from './safety/pbft-safety.js';
 
 /** Steps that occur in every complete trace. */
 const STEPS = ['InitReplica', 'AcceptPrePrepare', 'Prepared', 'CommittedLocal', 'Execute', 'Send', 'Receive'] as const;
@@ -57,11 +54,8 @@ class PbftTraceSurvey implements TraceSurvey {
    * window nor the clock skew.
    */
   checkers(nodes: readonly NodeId[]): Checker[] {
-    const reader = new PbftReader(nodes);
     const authentication = this.hasProofs ? 'signatures' : 'macs';
-    return withSafetyChecker(pbftSafety({ nodes }, reader), (secondOpinion) =>
-      pbftStepsChecker({ nodes, authentication, oneClock: false, secondOpinion }, reader),
-    );
+    return pbftCheckers({ nodes, inOrder: false, oneClock: false }, { authentication });
   }
 }
 

@@ -1,10 +1,8 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { withSafetyChecker } from '../engine/steps-checker.js';
 import { raftStepsChecker } from './raft-steps.js';
-import { RaftReader } from './reader.js';
-import { raftSafety } from './safety/raft-safety.js';
+import { RaftSafety } from './safety/raft-safety.js';
 import type { Timeouts } from './safety/timers/timing.js';
 
 /** What the check of a trace must know about an implementation of Raft. */
@@ -34,14 +32,10 @@ export function raftCheckers(
   }: Omit<TraceContext<unknown>, 'options'> & { readonly oneClock?: boolean },
   { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs: longest, timeouts: given }: RaftCheckSettings,
 ): [safety: Checker, steps: Checker] {
-  const reader = new RaftReader(nodes);
   // Check times only for simulated traces. Any other trace may come from nodes whose timeouts differ from these
   // settings.
   const leaseUs = inOrder ? longest : undefined;
   const timeouts = virtualTime ? given : undefined;
-  return withSafetyChecker(
-    raftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases, timeouts }, reader),
-    (secondOpinion) =>
-      raftStepsChecker({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
-  );
+  const safety = new RaftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases, timeouts });
+  return [safety.checker(), raftStepsChecker({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, safety })];
 }

@@ -10,10 +10,10 @@ import { describeAllowedStepDown, describeChange, describeSend } from './describ
 import { ANOMALY_KINDS, describeServer, describeStep } from './describe-step.js';
 import { isFromLeader, SENDING_RULES, send } from './sends.js';
 import {
-  checkEmptyAppend,
   checkFollowerAppend,
   checkFollowerCommit,
   checkFollowerInstall,
+  checkLeaderKeepsLog,
   checkShownChange,
   checkTerm,
   firstUnshownIndex,
@@ -43,8 +43,8 @@ export function raftMapping(
   specification: RaftSpecification,
   nodes: readonly NodeId[],
   stickToLeader = true,
+  translation = new TraceToSpec(nodes),
 ): TraceMapping<Server, RaftMessage, Bookkeeping> {
-  const translation = new TraceToSpec(nodes);
   const commands = new Float64Array(RECENT_COMMANDS);
 
   /** For each node: its last state as leader. Cleared when the node restarts. */
@@ -120,7 +120,7 @@ export function raftMapping(
         checkFollowerAppend(node, event.from, entries);
         return;
       }
-      if (entries.length === 0) checkEmptyAppend(node, event);
+      if (entries.length === 0 || event.from <= node.state.log.length) checkLeaderKeepsLog(node, event);
       entries.forEach((entry, position) => {
         takeInputAction(node, event, actionOfEntry(node.state, entry), { index: event.from + position, entry });
       });
@@ -204,7 +204,7 @@ export function raftMapping(
     digest: digestOf,
     resends: ({ type }) => type === 'RequestVoteRequest' || type === 'PreVoteRequest',
     starts: true,
-    cutsAfter: ['BecomeLeader'],
+    cutsAfter: ['BecomeLeader', 'Restart'],
     kinds: ANOMALY_KINDS,
     describeEvent: (event) => describeStep(event as BuiltInStep),
     describeState: describeServer,

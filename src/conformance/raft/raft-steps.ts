@@ -7,7 +7,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import { stepsChecker } from '../engine/steps-checker.js';
 import { raftMapping } from './mapping.js';
 import { Coverage } from './reach/coverage.js';
-import { RaftReader } from './reader.js';
+import type { RaftSafety } from './safety/raft-safety.js';
 
 export interface RaftStepsContext {
   readonly nodes: readonly NodeId[];
@@ -24,8 +24,7 @@ export interface RaftStepsContext {
    * detect forged messages.
    */
   readonly oneClock?: boolean | undefined;
-  /** The result of `raft-safety` on the same trace. */
-  readonly secondOpinion?: Checker['conclude'] | undefined;
+  readonly safety?: RaftSafety | undefined;
   /** A bug to switch on in the specification. */
   readonly defect?: Defect | undefined;
   /** Modifies the specification, for example to add a feature. */
@@ -33,10 +32,10 @@ export interface RaftStepsContext {
 }
 
 /** Replays every event of a trace as a step of `spec/raft`, and checks its invariants on the cluster. */
-export function raftStepsChecker(context: RaftStepsContext, reader = new RaftReader(context.nodes)): Checker {
-  const { nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion, defect, extend } = context;
+export function raftStepsChecker(context: RaftStepsContext): Checker {
+  const { nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, safety, defect, extend } = context;
   const specification = specificationFor({ servers: nodes.length, preVote, lease: leaseUs }, defect);
-  const mapping = raftMapping(extend?.(specification) ?? specification, nodes, stickToLeader);
+  const mapping = raftMapping(extend?.(specification) ?? specification, nodes, stickToLeader, safety?.translation);
   const coverage = new Coverage({ size: nodes.length, preVote, stickToLeader });
   return stepsChecker({
     name: 'raft-steps',
@@ -44,8 +43,7 @@ export function raftStepsChecker(context: RaftStepsContext, reader = new RaftRea
     nodes,
     inOrder,
     oneClock,
-    reader,
-    ...(secondOpinion && { secondOpinion }),
+    safety,
     mapping: {
       ...mapping,
       receive(node, message, event) {

@@ -84,8 +84,18 @@ export function checkFollowerAppend(node: TracedServer, from: number, entries: r
   if (isSame && from === difference(former, log, log.length)) node.shows('log', log);
   else {
     const claimed = from > former.length + 1 ? logFrom(from, entries) : appended(prefix(former, from - 1), entries);
-    node.refuse('AcceptAppendEntriesRequest', `to ${describeChange('log', node.state, former)}`, { log: claimed });
+    node.refuse(
+      'AcceptAppendEntriesRequest',
+      `to ${describeChange('log', node.state, former)}`,
+      withLog(node.state, claimed),
+    );
   }
+}
+
+/** A log that the trace claims, with the configuration that follows from it. */
+function withLog(server: Server, log: Server['log']): Partial<Server> {
+  const configuration = configurationAt(log, log.length) ?? server.startedWith ?? everyone(server);
+  return { log, next: undefined, learners: undefined, ...configuration };
 }
 
 /**
@@ -124,7 +134,7 @@ export function checkFollowerInstall(node: TracedServer, index: number, recorded
     ? `to ${describeChange('snapshotIndex', state, undefined)}`
     : 'to install no snapshot, because the last message did not complete a snapshot that goes beyond its commit index';
   node.refuse('InstallSnapshot', allowed, {
-    log: recorded,
+    ...withLog(state, recorded),
     snapshotIndex: index,
     commitIndex: index,
     lastApplied: index,
@@ -132,10 +142,9 @@ export function checkFollowerInstall(node: TracedServer, index: number, recorded
 }
 
 /**
- * Checks a leader's `Append` without entries. It would drop the log from index `from` on, so it is refused unless
- * `from` is just past the end.
+ * A leader's `Append` drops the log from index `from` on, so it is refused unless `from` is just past the end.
  */
-export function checkEmptyAppend(node: TracedServer, event: { readonly term: number; readonly from: number }): void {
+export function checkLeaderKeepsLog(node: TracedServer, event: { readonly term: number; readonly from: number }): void {
   const { log } = node.state;
   checkTerm(node, event);
   if (event.from === log.length + 1) return;

@@ -115,7 +115,7 @@ export class SimpleTraceChecker {
         checker.observe(event);
       },
       conclude() {
-        const result = checker.conclude(0) as CheckResult;
+        const result = checker.conclude();
         if (result.reason !== 'harness') return result;
         const what = result.summary.replace(/^.*? failed: /, `${name} cannot check the trace: `).replace(/\.$/, '');
         throw new AssayError(

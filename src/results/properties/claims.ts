@@ -135,6 +135,7 @@ export function claimsOf(check: Check, run: JudgedRun): readonly Claim[] {
   const isOfSteps = checker.endsWith('-steps') && !isNamesake(check, ['consumed', 'taken']);
   // The check of a user's specification lists its invariants, and may have a built-in name such as `raft-steps`. Any
   // other violation is a step that was refused.
+  if (isOfSteps && own.some(({ name }) => name === OF_CLUSTER.conformance.name)) return own;
   if (isOfSteps && properties) return [...own, conformanceClaim(check)];
   const isOfMessages = [RAFT_MESSAGES, QUORUM_MESSAGES].includes(checker) && 'judged' in check.facts;
   if (own.length > 0) return isOfMessages ? messageClaims(check, own) : own;

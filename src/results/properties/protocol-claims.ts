@@ -211,7 +211,14 @@ export function statusClaims(check: Check, { words = LEADER_WORDS, checks }: Jud
   const isLikeRaft = words.leader === LEADER_WORDS.leader && words.term === LEADER_WORDS.term && terms > 0;
   const ofSteps = checks.filter(({ checker }) => checker.endsWith('-steps'));
   if (checks.some(({ checker }) => checker === QUORUM_MESSAGES)) return [status];
-  if (!isLikeRaft || ofSteps.some(({ checker, properties }) => checker !== 'raft-steps' || properties)) return [status];
+  if (
+    !isLikeRaft ||
+    ofSteps.some(
+      ({ checker, properties }) =>
+        checker !== 'raft-steps' || properties?.every(({ name }) => name !== OF_RAFT.ElectionSafety.name),
+    )
+  )
+    return [status];
   const needs = checks.some(({ checker }) => Object.hasOwn(PROTOCOL_CLAIMS, checker)) ? NEEDS_STEPS : IF_RAFT;
   const unseen = (rule: keyof typeof OF_RAFT): Claim => raftRule(rule, [0, 'step', needs]);
   const polled = "only by polling the nodes' status";

@@ -2,7 +2,7 @@ import type { TraceCheckResult } from '../../conformance/follow/trace-files.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { SummaryParts } from '../../core/contracts/trace-specification.js';
 import { TRACE_LIMITS, traceLimitError } from '../../core/history/trace-limits.js';
-import { protocolCheckedBy, UnknownTraceNames } from '../../core/history/trace-vocabulary.js';
+import { lackingFields, protocolCheckedBy, UnknownTraceNames } from '../../core/history/trace-vocabulary.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -28,6 +28,9 @@ interface Options {
    */
   readonly wasSurveyed?: boolean;
 }
+
+/** Without one of these fields, a built-in step cannot be replayed. The engine would report that as its own failure. */
+const LISTS = ['log', 'entries', 'indexes', 'slots', 'by', 'reads', 'proposals', 'skipped'];
 
 /**
  * Passes the steps of a complete trace to its checkers. Content that the protocol does not have is reported in the
@@ -56,8 +59,10 @@ export async function checkTraceSteps(
         'Split the trace, and check fewer groups at a time.',
       );
     }
+    const list = unknown && lackingFields(event).find((field) => LISTS.includes(field));
     for (const checker of ofTrace) {
       try {
+        if (list) throw new Error(`it lacks the field ${list}`);
         checker.observe(event);
       } catch (error) {
         throw unchecked(`${file}, line ${line}, ${event.name} of ${event.node},`, checker, error);

@@ -1,3 +1,4 @@
+import { joinedProperties } from '../../conformance/properties.js';
 import {
   allMarked,
   type Checker,
@@ -154,6 +155,7 @@ async function checkComplete(
     summary: [...new Set(worst.map(({ summary }) => summary))].join(' '),
     anomalies: worst.flatMap(({ anomalies }) => anomalies),
     ...markedIn(results),
+    properties: joinedProperties(results),
     facts: Object.assign({}, ...results.map(({ facts }) => facts)),
     // Drop the rarity, so that certification does not require snapshots or leadership transfers from an implementation
     // that has none.

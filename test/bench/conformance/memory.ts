@@ -5,10 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { raftStepsChecker } from '../../../src/conformance/raft/raft-steps.js';
-import { RaftReader } from '../../../src/conformance/raft/reader.js';
-import { raftSafety } from '../../../src/conformance/raft/safety/raft-safety.js';
-import type { Checker } from '../../../src/core/contracts/checker.js';
+import { raftCheckers } from '../../../src/conformance/raft/checkers.js';
 import { nodeIds } from '../../../src/core/kernel/ids.js';
 import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { readEvents } from '../../../src/results/store/event-reader.js';
@@ -43,11 +40,7 @@ export async function measureMemory(events: number): Promise<void> {
     );
     const [run] = readdirSync(folder).filter((name) => name.includes('raft'));
     const nodes = nodeIds(NODES);
-    const reader = new RaftReader(nodes);
-    const checkers: Checker[] = [
-      raftSafety({ nodes, inOrder: true }, reader),
-      raftStepsChecker({ nodes, preVote: true, stickToLeader: true }, reader),
-    ];
+    const checkers = raftCheckers({ nodes, inOrder: true }, { preVote: true, stickToLeader: true });
     console.log('    events    CPU s  held MiB  peak RSS MiB');
     const held: number[] = [];
     let read = 0;

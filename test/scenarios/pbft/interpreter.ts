@@ -1,4 +1,4 @@
-import { pbftSafety } from '../../../src/conformance/pbft/index.js';
+import { pbftCheckers } from '../../../src/conformance/pbft/checkers.js';
 import { AUTHENTICATIONS, createReplica } from '../../../src/consensus/pbft/index.js';
 import type { Operation, Outcome } from '../../../src/core/history/events.js';
 import type { RequestRef } from '../../../src/core/history/pbft/steps.js';
@@ -7,6 +7,7 @@ import { type NodeId, nodeIds } from '../../../src/core/kernel/ids.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { Keyring } from '../../../src/core/ports/keys.js';
 import { BEHAVIOURS } from '../../../src/core/ports/traitors.js';
+import { safetyOf } from '../../support/safety.js';
 import { type Asked, PbftWorld } from '../../unit/consensus/pbft/world.js';
 
 /** Steps of a replica for one batch, in the order of the protocol. */
@@ -39,7 +40,7 @@ export class Interpreter {
   private happened: string[] = [];
   /** The replicas that reached each phase, by batch (its view, sequence number and requests). */
   private phases = new Map<string, Map<Phase, NodeId[]>>();
-  private checker = pbftSafety({ nodes: this.world.ids });
+  private checker = safetyOf(pbftCheckers({ nodes: this.world.ids, inOrder: true }, { authentication: 'signatures' }));
 
   execute(command: string): Promise<string> | string {
     this.happened = [];
@@ -74,7 +75,7 @@ export class Interpreter {
     if (authentication === undefined) throw new Error(`unknown authentication "${mode}"`);
     const random = new Random(size);
     const ids = nodeIds(size);
-    this.checker = pbftSafety({ nodes: ids });
+    this.checker = safetyOf(pbftCheckers({ nodes: ids, inOrder: true }, { authentication }));
     this.world = new PbftWorld({
       size,
       seed: size,

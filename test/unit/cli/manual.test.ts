@@ -18,7 +18,7 @@ import type { Session } from '../../../src/cli/session.js';
 import { COVERAGE_POINTS as PBFT_POINTS } from '../../../src/conformance/pbft/reach/points.js';
 import { MESSAGE_POINTS } from '../../../src/conformance/raft/reach/message-points.js';
 import { COVERAGE_POINTS as RAFT_POINTS } from '../../../src/conformance/raft/reach/points.js';
-import { RULES } from '../../../src/conformance/raft/safety/rules.js';
+import { SAFETY_RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { DOUBT_REASONS } from '../../../src/core/contracts/checker.js';
 import { ISOLATION_LEVELS } from '../../../src/core/contracts/isolation.js';
 import { MARK_REASONS } from '../../../src/core/contracts/marks.js';
@@ -51,7 +51,7 @@ function namesOfChecks(source: string): string[] {
   const named = [
     /\bchecker: ('[a-z-]+'|[A-Z_]+\b)/g,
     /\bname(?::| =) ('[a-z-]+'|[A-Z_]+)[,;]\s+(?:readonly )?reads\b/g,
-    /\bname: ('[a-z-]+-(?:steps|safety)')/g,
+    /\b(?:name: |super\()('[a-z-]+-(?:steps|safety)')/g,
     /extends StepChecker \{\s+readonly name = ('[a-z-]+')/g,
   ].flatMap((pattern) => captured(text, pattern));
   return named.map((name) => {
@@ -81,7 +81,7 @@ describe('the manual', () => {
   it('explains every error, fault, reason for an unknown run, and rule of raft-safety', () => {
     const errors = captured(/type ErrorCode =[^;]+/.exec(code)?.[0] ?? '', /'([a-z-]+)'/g);
     expect(errors).toContain('no-engine');
-    const names = [...errors, ...FAULT_KINDS, ...DOUBT_REASONS, ...RULES];
+    const names = [...errors, ...FAULT_KINDS, ...DOUBT_REASONS, ...Object.keys(SAFETY_RULES)];
     expect(without([...manual, ...protocolRuleTopics()], names)).toEqual([]);
   });
 

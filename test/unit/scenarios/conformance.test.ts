@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DEFECTS } from '../../../spec/raft/defects.js';
-import { RULES } from '../../../src/conformance/raft/safety/rules.js';
+import { SAFETY_RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { parseScripts, WITNESSES } from '../../../src/core/contracts/raft-steps.js';
 import {
   ALL_CASES,
@@ -48,7 +48,9 @@ it('each way of each case ends its situation with a witness', () => {
 });
 
 it('the rules by which a case is checked exist, and a crash or a standstill has its node', () => {
-  expect(RULES).toEqual(expect.arrayContaining(CONFORMANCE_CASES.flatMap(({ checkedBy = [] }) => checkedBy)));
+  expect(Object.keys(SAFETY_RULES)).toEqual(
+    expect.arrayContaining(CONFORMANCE_CASES.flatMap(({ checkedBy = [] }) => checkedBy)),
+  );
   const untargeted = ALL_CASES.filter(
     ({ harms, target }) => harms?.some((harm) => /crash|standstill/.test(harm)) && !target,
   );

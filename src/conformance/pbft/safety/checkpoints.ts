@@ -1,76 +1,100 @@
-import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import { showTime } from '../../../core/kernel/units.js';
-import type { PbftSafetyState } from './cluster.js';
-import { checkStateHash } from './execution.js';
-import type { Replica } from './replica.js';
-import { checkDistinctVoters } from './slots.js';
-import { reportCheckpointRollback } from './views.js';
+import { quorumsOf } from '../../../../spec/pbft/quorums.js';
+import { type Witness, Witnesses } from '../../witnesses.js';
+import type { PbftFindings } from './rules.js';
 
-type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
+interface Checkpoint extends Witness {
+  readonly digest: string;
+  /** The honest replicas that took it with this digest, or started with it. */
+  readonly holders: Set<number>;
+}
 
-export function takeCheckpoint(
-  cluster: PbftSafetyState,
-  replica: Replica,
-  { sequence, digest }: Step<'TakeCheckpoint'>,
-): void {
-  cluster.checkpoint(sequence)?.holds(cluster, replica, digest, true);
+/** A step that is allowed only if a checkpoint is stable. `did` is followed by its sequence number. */
+interface Reliance extends Witness {
+  readonly rule: 'InstallStable' | 'StableCheckpointCert';
+  readonly digest: string | undefined;
+  readonly did: string;
 }
 
 /**
- * Checks the rule StableCheckpointCert: the replica received CHECKPOINTs from a quorum, and the quorum's honest members
- * really had that checkpoint.
+ * Compares the checkpoints of honest replicas. The specification must believe the signatures inside a proof, because a
+ * trace does not show them. Here, their signers must have had the checkpoint.
  */
-export function stabilizeCheckpoint(
-  cluster: PbftSafetyState,
-  replica: Replica,
-  { sequence, digest, by }: Step<'StabilizeCheckpoint'>,
-): void {
-  if (sequence <= replica.stable)
-    reportCheckpointRollback(cluster, replica, sequence, 'declared stable', replica.stable);
-  checkDistinctVoters(cluster, replica, by, `declared checkpoint ${sequence} stable`, 'StableCheckpointCert');
-  const facts = cluster.checkpoint(sequence);
-  for (const id of by) {
-    const voter = cluster.named(id);
-    if (voter === undefined) continue;
-    if (voter !== replica && !replica.checkpointVotes.mayHave(sequence, digest, voter.nodeIndex)) {
-      const came = replica.checkpointVotes.mismatch(sequence, digest, voter.nodeIndex);
-      const vote = `CHECKPOINT for ${sequence} from ${voter.id}`;
-      cluster.report(
-        'StableCheckpointCert',
-        `${replica.id} counts a ${vote}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
-        [replica, voter],
-        [
-          `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}, not even in a proof`}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} counted a ${vote} with digest ${digest}.`,
-        ],
-      );
-    }
-    facts?.counts(cluster, { by: voter, digest, told: replica, timeUs: cluster.nowUs });
-  }
-  replica.stabilize(sequence);
-  cluster.forget();
-}
+export class CheckpointChecker {
+  private readonly checkpoints = new Witnesses<Checkpoint>();
+  /** If events are not in order, the holders and the traitors are known only at the end. */
+  private readonly pending: (readonly [Reliance, Checkpoint])[] = [];
 
-/** Checks the rules InstallStable, CheckpointDigest and StateHash. */
-export function installState(
-  cluster: PbftSafetyState,
-  replica: Replica,
-  { sequence, digest, stateHash }: Step<'InstallState'>,
-): void {
-  if (sequence < replica.executed) {
-    cluster.report(
-      'AppliedContiguous',
-      `${replica.id} installed the state after sequence number ${sequence}, although it had executed up to ${replica.executed}`,
-      [replica],
-      [
-        `${replica.id} had executed everything up to sequence number ${replica.executed}.`,
-        `${showTime(cluster.nowUs)}: it went back to the state after sequence number ${sequence}.`,
-      ],
-    );
+  constructor(
+    private readonly safety: PbftFindings,
+    private readonly inOrder: boolean,
+  ) {}
+
+  /** Checks CheckpointDigest. */
+  holds(self: number, sequence: number, digest: string, how?: 'installed'): void {
+    const { safety } = this;
+    const own = { index: sequence, self, timeUs: safety.nowUs, digest, holders: new Set(how ? [] : [self]) };
+    const first = this.checkpoints.earlier(own);
+    if (first === undefined) return;
+    // Only a reliance has named this checkpoint so far.
+    if (first.digest === '') Object.assign(first, own);
+    else if (first.digest === digest) for (const holder of own.holders) first.holders.add(holder);
+    else {
+      safety.report({
+        rule: 'CheckpointDigest',
+        title: `${safety.ids[self]} has a different digest for checkpoint ${sequence} than ${safety.ids[first.self]}`,
+        nodes: [first.self, self],
+        story: [first, own].map((each) => safety.told(each, `had checkpoint ${sequence} with digest ${each.digest}`)),
+      });
+    }
   }
-  const facts = cluster.checkpoint(sequence);
-  facts?.relies(cluster, { replica, digest, timeUs: cluster.nowUs, did: 'installed the state of checkpoint' });
-  facts?.holds(cluster, replica, digest);
-  replica.executed = sequence;
-  checkStateHash(cluster, replica, sequence, stateHash, 'installed the state after');
+
+  relies(self: number, sequence: number, digest: string | undefined, did: string, rule: Reliance['rule']): void {
+    const reliance = { index: sequence, self, timeUs: this.safety.nowUs, digest, did, rule };
+    this.checkpoints.earlier({ ...reliance, digest: '', holders: new Set() });
+    const checkpoint = this.checkpoints.at(sequence);
+    if (sequence === 0 || checkpoint === undefined || this.isStable(reliance, checkpoint)) return;
+    if (this.inOrder) this.refute(reliance, checkpoint);
+    else this.pending.push([reliance, checkpoint]);
+  }
+
+  finish(): void {
+    for (const [reliance, checkpoint] of this.pending) {
+      // A replica may have taken the checkpoint in events that are missing from its trace.
+      const isUnseen = this.safety.engine.nodes.some(
+        ({ self, isTraitor, starts, current }) =>
+          !isTraitor && !checkpoint.holders.has(self) && (starts !== 1 || current.timeUs <= reliance.timeUs),
+      );
+      if (!isUnseen && !this.isStable(reliance, checkpoint)) this.refute(reliance, checkpoint);
+    }
+  }
+
+  private holdersOf({ digest }: Reliance, checkpoint: Checkpoint): number[] {
+    return (digest ?? checkpoint.digest) === checkpoint.digest ? [...checkpoint.holders] : [];
+  }
+
+  /** How many honest replicas a quorum has at least. */
+  private get needed(): number {
+    const { nodes } = this.safety.engine;
+    return quorumsOf(nodes.length).quorum - nodes.filter(({ isTraitor }) => isTraitor).length;
+  }
+
+  private isStable(reliance: Reliance, checkpoint: Checkpoint): boolean {
+    return this.holdersOf(reliance, checkpoint).length >= this.needed;
+  }
+
+  private refute(reliance: Reliance, checkpoint: Checkpoint): void {
+    const { safety } = this;
+    const { rule, self, index, digest, did, timeUs } = reliance;
+    const holders = this.holdersOf(reliance, checkpoint).map((holder) => safety.ids[holder]);
+    safety.report({
+      rule,
+      title: `${safety.ids[self]} ${did} ${index}, which is not stable`,
+      nodes: [self],
+      timeUs,
+      story: [
+        safety.told(reliance, `${did} ${index}${digest === undefined ? '' : ` with digest ${digest}`}`),
+        `Honest replicas that had that checkpoint: ${holders.join(', ') || 'none'}. A quorum includes at least ${this.needed} of them.`,
+      ],
+    });
+  }
 }

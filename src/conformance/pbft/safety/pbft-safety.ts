@@ -1,175 +1,267 @@
-import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
-import type { RunEvent } from '../../../core/history/events.js';
-import type { TraceEvent } from '../../../core/history/trace.js';
+import type { PbftMessage } from '../../../../spec/pbft/messages.js';
+import { quorumsOf } from '../../../../spec/pbft/quorums.js';
+import { provedBy, type Replica } from '../../../../spec/pbft/replica.js';
+import type { JudgedProperty } from '../../../core/contracts/property.js';
+import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
-import { PbftReader } from '../reader.js';
-import { installState, stabilizeCheckpoint, takeCheckpoint } from './checkpoints.js';
-import { settleClaims } from './claims.js';
-import { PbftSafetyState } from './cluster.js';
-import { checkExecution, learnDecision } from './execution.js';
-import { checkSend, recordReceive } from './messages.js';
-import type { Replica } from './replica.js';
-import { acceptPrePrepare, checkCommittedLocal, checkPrepared } from './slots.js';
-import { enterView, initReplica, startViewChange } from './views.js';
+import { RECEIVED_WAS_SENT } from '../../engine/receipts.js';
+import type { RefusedStep } from '../../engine/refusals.js';
+import { type Breach, type Mistake, SafetyChecker, type SafetyFindings } from '../../engine/safety-checker.js';
+import { pbftProperties } from '../../properties.js';
+import { missingStartsReason } from '../../verdict.js';
+import { type Witness, Witnesses } from '../../witnesses.js';
+import { withShortDigests } from '../digest-words.js';
+import type { WatchedReplica } from '../duties/duties.js';
+import type { Mailbox } from '../network/mailbox.js';
+import { CheckpointChecker } from './checkpoints.js';
+import { pbftMistakes } from './mistakes.js';
+import { RequestChecker } from './requests.js';
+import { SAFETY_RULES, type SafetyRule } from './rules.js';
 
-export interface PbftSafetyContext {
-  readonly nodes: readonly NodeId[];
-  /** Whether events of different nodes are in the order in which they happened. True only in the simulator. */
-  readonly inOrder?: boolean | undefined;
-  /** L, the distance between the watermarks (§4.3). Undefined if unknown. */
-  readonly logWindow?: number | undefined;
+/** A digest or a hash on which all honest replicas must agree, and the verb for how a replica came to it. */
+interface Agreed extends Witness {
+  readonly value: string | number;
+  readonly how: string;
 }
 
 /**
- * Checks PBFT's invariants over the traces of a whole cluster, and the per-replica rules that those invariants depend
- * on. Only honest replicas are checked. A replica counts as a traitor from its first `Turn` event whose `behaviour` is
- * not null; its earlier events still count.
- *
- * Each node's events must be in order, but events of different nodes may be interleaved in any way. A replica may then
- * be revealed as a traitor late, so violations that depend on its honesty are decided at the end.
- *
- * If a process was killed, the end of its trace may be missing. An action that may be missing is counted as
- * `unobserved`, not as a violation. Traces do not show whether a client really made a request: a forgery shows only as
- * two different requests with the same client and timestamp.
+ * PBFT's invariants over the honest replicas, and the rules that they depend on. The specification forgets what a stable
+ * checkpoint covers, and promises nothing with more than f traitors, so decisions are also compared over the whole trace.
  */
-export function pbftSafety(context: PbftSafetyContext, reader = new PbftReader(context.nodes)): Checker {
-  return new PbftSafety(context, reader);
-}
+export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> {
+  /** Set by `pbft-steps`. */
+  mailboxes: readonly Mailbox[] = [];
+  private readonly requests: RequestChecker = new RequestChecker(this);
+  private readonly decisions = new Witnesses<Agreed>();
+  private readonly states = new Witnesses<Agreed>();
+  private readonly checkpoints: CheckpointChecker;
+  private readonly prepared = new Witnesses<Witness & Pick<Replica, 'view' | 'starts'> & { readonly digest: string }>();
+  /** The votes that replicas received although their authors never sent them. */
+  private readonly forged = new Set<string>();
+  private provedBefore = 0;
+  private readonly counts = { messages: 0, executed: 0, 'views entered': 0, 'checkpoints found stable': 0 };
 
-class PbftSafety implements Checker {
-  readonly name = 'pbft-safety';
-  readonly reads = 'trace';
-  readonly class = 'safety';
-  readonly hasViolation = () => this.cluster.findings.violations.total > 0;
-  private readonly cluster: PbftSafetyState;
-  private events = 0;
-  private messages = 0;
-  private executed = 0;
-  private highestExecuted = 0;
-  private viewsEntered = 0;
-  private checkpoints = 0;
-
-  constructor(
-    { nodes, inOrder = false, logWindow }: PbftSafetyContext,
-    private readonly reader: PbftReader,
-  ) {
-    this.cluster = new PbftSafetyState(nodes, inOrder, logWindow);
+  constructor(nodes: readonly NodeId[], inOrder: boolean) {
+    super('pbft-safety', nodes, SAFETY_RULES);
+    this.checkpoints = new CheckpointChecker(this, inOrder);
   }
 
-  observe(observed: RunEvent): void {
-    const { cluster, reader } = this;
-    const event = reader.read(observed);
-    if (event === undefined) return;
-    const replica = cluster.at(reader.node);
-    if (replica === undefined) return;
-    this.events++;
-    cluster.findings.violations.step = event;
-    cluster.nowUs = reader.timeUs;
-    replica.lastUs = reader.timeUs;
-    if (event.name === 'Turn') {
-      if (event.behaviour !== null && !replica.turned) {
-        replica.turned = true;
-        cluster.forget();
-      }
-    } else if (!replica.turned) this.step(replica, event);
-    else if (event.name === 'InitReplica') replica.started = true;
+  override finish(): void {
+    this.checkpoints.finish();
   }
 
-  /** Checks a step of an honest replica. */
-  private step(replica: Replica, event: TraceEvent): void {
-    const { cluster, reader } = this;
+  override report(breach: Breach<SafetyRule>): void {
+    super.report({ ...breach, title: withShortDigests(breach.title), story: breach.story.map(withShortDigests) });
+  }
+
+  /** After a refused step, a replica may have replaced a certificate that it did have when the request committed. */
+  override awaits(invariant: string, of: 'state' | 'step'): boolean {
+    return (
+      (invariant !== 'CommittedImpliesPrepared' || this.engine.refusals.total === 0) && super.awaits(invariant, of)
+    );
+  }
+
+  beforeEvent({ state }: WatchedReplica): void {
+    this.provedBefore = provedBy(state);
+  }
+
+  afterEvent(node: WatchedReplica): void {
+    const { counts, requests, checkpoints } = this;
+    const {
+      self,
+      state,
+      current: { message },
+    } = node;
+    const event = node.current.event as PbftStep;
     switch (event.name) {
       case 'Send':
-        this.messages++;
-        checkSend(cluster, replica, reader);
-        break;
       case 'Receive':
-        this.messages++;
-        recordReceive(cluster, replica, reader);
+        counts.messages++;
+        if (message?.type === 'Other' && message.kind === 'StableProof' && provedBy(state) > this.provedBefore) {
+          const { digest } = event.message as { readonly digest: string };
+          checkpoints.relies(self, provedBy(state), digest, 'accepted a proof of checkpoint', 'InstallStable');
+        }
         break;
       case 'AcceptPrePrepare':
-        acceptPrePrepare(cluster, replica, event);
-        break;
       case 'AcceptBatch':
-        cluster.requests.learns(cluster, replica, event.digest, event.requests);
+        if (event.requests !== null) requests.accepted(self, event.digest, event.requests);
         break;
       case 'Prepared':
-        checkPrepared(cluster, replica, event);
+        this.checkVotes(self, event);
+        this.checkPrepared(node, event);
         break;
       case 'CommittedLocal':
-        checkCommittedLocal(cluster, replica, event);
+        this.checkVotes(self, event);
+        this.decided(self, event, 'committed');
         break;
       case 'LearnDecision':
-        learnDecision(cluster, replica, event);
+        this.decided(self, event, 'learnt');
         break;
       case 'Execute':
-        this.executed++;
-        this.highestExecuted = Math.max(this.highestExecuted, event.sequence);
-        checkExecution(cluster, replica, event);
+        counts.executed = Math.max(counts.executed, event.sequence);
+        this.decided(self, event, 'executed');
+        requests.executed(self, event);
+        this.reached(self, event.sequence, event.stateHash, 'executed everything up to');
         break;
       case 'TakeCheckpoint':
-        takeCheckpoint(cluster, replica, event);
-        break;
-      case 'StabilizeCheckpoint':
-        this.checkpoints++;
-        stabilizeCheckpoint(cluster, replica, event);
+        checkpoints.holds(self, event.sequence, event.digest);
         break;
       case 'InstallState':
-        installState(cluster, replica, event);
-        break;
-      case 'StartViewChange':
-        startViewChange(cluster, replica, event.view);
-        break;
-      case 'EnterView':
-        this.viewsEntered++;
-        enterView(cluster, replica, event);
+        checkpoints.relies(self, event.sequence, event.digest, 'installed the state of checkpoint', 'InstallStable');
+        checkpoints.holds(self, event.sequence, event.digest, 'installed');
+        this.reached(self, event.sequence, event.stateHash, 'installed the state after');
         break;
       case 'InitReplica':
-        initReplica(cluster, replica, event);
+        if (event.stable > 0) checkpoints.holds(self, event.stable, event.digest);
+        this.reached(self, event.stable, event.stateHash, 'started with the state after');
+        break;
+      case 'StabilizeCheckpoint':
+        counts['checkpoints found stable']++;
+        checkpoints.relies(
+          self,
+          event.sequence,
+          event.digest,
+          'counted a quorum for checkpoint',
+          'StableCheckpointCert',
+        );
+        break;
+      case 'EnterView':
+        counts['views entered']++;
+        checkpoints.relies(
+          self,
+          event.stable,
+          undefined,
+          `entered view ${event.view} with checkpoint`,
+          'InstallStable',
+        );
         break;
     }
   }
 
-  conclude(): CheckResult {
-    const { cluster } = this;
-    const { findings, all: replicas } = cluster;
-    for (const facts of cluster.knownSequences()) settleClaims(cluster, facts, true);
-    for (const facts of cluster.checkpoints.values()) facts.settle(cluster);
-    findings.settle();
-    const traitors = replicas.filter(({ turned }) => turned).map(({ id }) => id);
-    const facts = {
-      traceEvents: this.events,
-      messages: this.messages,
-      executed: this.highestExecuted,
-      'views entered': this.viewsEntered,
-      'checkpoints found stable': this.checkpoints,
-      restarts: cluster.restarts,
-      'states compared': cluster.states.compared,
-      traitors: traitors.join(', ') || 'none',
-      ...(findings.unobserved > 0 && { unobserved: findings.unobserved }),
-      ...findings.violations.byRule(),
-    };
-    const beyond = findings.violations.total > 0 && traitors.length > cluster.quorums.faulty;
-    const honest = replicas.length - traitors.length;
-    const consumed = `${count(this.events, 'trace event')} of ${count(honest, 'honest replica')} with ${grouped(this.highestExecuted)} executed sequence numbers`;
-    const silent = replicas.filter(({ started, turned }) => !started && !turned).map(({ id }) => id);
-    return verdictOnTrace({
-      checker: this.name,
-      facts,
-      violations: findings.violations,
+  private decided(self: number, { sequence, digest }: { sequence: number; digest: string }, how: string): void {
+    const own = { index: sequence, self, timeUs: this.nowUs, value: digest, how };
+    const first = this.decisions.earlier(own);
+    if (first === undefined || first.value === digest) return;
+    const differs = `${how} a different batch at sequence number ${sequence}`;
+    this.disagree('Agreement', first, own, differs, (value) => `digest ${value} at sequence number ${sequence}`);
+  }
+
+  private reached(self: number, sequence: number, hash: number, how: string): void {
+    const own = { index: sequence, self, timeUs: this.nowUs, value: hash, how };
+    const first = this.states.earlier(own);
+    if (first === undefined || first.value === hash) return;
+    const differs = `has a different state after sequence number ${sequence}`;
+    this.disagree(
+      'StateHash',
+      first,
+      own,
+      differs,
+      (value) => `sequence number ${sequence}; its state was ${value.toString(16)}`,
+    );
+  }
+
+  private disagree(
+    rule: SafetyRule,
+    first: Agreed,
+    own: Agreed,
+    differs: string,
+    what: (value: Agreed['value']) => string,
+  ): void {
+    this.report({
+      rule,
+      title: `${this.ids[own.self]} ${differs} than ${this.ids[first.self]}`,
+      nodes: rule === 'StateHash' ? [own.self, first.self] : [first.self, own.self],
+      story: [first, own].map((each) => this.told(each, `${each.how} ${what(each.value)}`)),
+    });
+  }
+
+  private checkPrepared(
+    { self, starts }: WatchedReplica,
+    { view, sequence, digest }: PbftStep & { name: 'Prepared' },
+  ): void {
+    const own = { index: sequence, self, timeUs: this.nowUs, view, starts, digest };
+    const first = this.prepared.earlier(own);
+    if (first === undefined || first.view > view) return;
+    // A restart may erase a certificate whose COMMIT was never sent.
+    if (first.view < view || first.starts !== this.engine.nodes[first.self]?.starts) this.prepared.set(own);
+    else if (first.digest !== digest) {
+      const at = `for sequence number ${sequence} in view ${view}`;
+      const [one, other] = [first, own].map((each) => ({ ...each, value: each.digest, how: 'prepared' })) as Agreed[];
+      this.disagree(
+        'PreparedUnique',
+        one as Agreed,
+        other as Agreed,
+        `prepared a different digest ${at}`,
+        (value) => `digest ${value} ${at}`,
+      );
+    }
+  }
+
+  /** Names the step that counts a forged vote. The specification has refused the vote's receipt. */
+  private checkVotes(self: number, event: PbftStep & { name: 'Prepared' | 'CommittedLocal' }): void {
+    if (this.forged.size === 0) return;
+    const { view, sequence, digest, by } = event;
+    const type = event.name === 'Prepared' ? 'Prepare' : 'Commit';
+    for (const id of by) {
+      const from = this.ids.indexOf(id);
+      if (!this.forged.has([type, from, self, view, sequence, digest].join())) continue;
+      const vote = `${type.toUpperCase()} from ${id} for sequence number ${sequence} in view ${view}`;
+      const title = `${this.ids[self]} counts a ${vote}, which ${id} had not sent`;
+      const story = [
+        this.told({ self, timeUs: this.nowUs }, `counted a ${vote} with digest ${digest}`),
+        `${id} is honest, and had not sent that vote when it arrived.`,
+      ];
+      this.report({ rule: type === 'Prepare' ? 'QuorumAuth' : 'CommitAuthentic', title, nodes: [self, from], story });
+      const isPrepared = this.engine.nodes[from]?.state.prepared.some(
+        (own) => own.sequence === sequence && own.digest === digest,
+      );
+      if (type === 'Commit' && !isPrepared)
+        this.report({ rule: 'CommittedImpliesPrepared', title: `${title} or prepared`, nodes: [self, from], story });
+    }
+  }
+
+  protected mistakesIn(refusal: RefusedStep<Replica>, node: WatchedReplica): Mistake<SafetyRule>[] {
+    const { message } = node.current;
+    if (refusal.rule === RECEIVED_WAS_SENT && (message?.type === 'Prepare' || message?.type === 'Commit'))
+      this.forged.add([message.type, message.from, node.self, message.view, message.sequence, message.digest].join());
+    // The check keeps no votes far above the watermarks, so they seem to be missing.
+    const mayLackVotes = this.isBroken('WatermarksHold');
+    return pbftMistakes(this.ids, this.mailboxes[node.self] as Mailbox, refusal, node).filter(
+      ([rule]) => !mayLackVotes || !rule.includes('Auth'),
+    );
+  }
+
+  properties(): JudgedProperty[] {
+    return pbftProperties(this.counts.executed, this.counts['views entered'], this.counts['checkpoints found stable']);
+  }
+
+  protected findings(): SafetyFindings {
+    const { ids, counts } = this;
+    const { events, nodes } = this.engine;
+    const { faulty } = quorumsOf(ids.length);
+    const traitors = ids.filter((_, self) => nodes[self]?.isTraitor);
+    const consumed = `${count(events, 'trace event')} of ${count(ids.length - traitors.length, 'honest replica')} with ${grouped(counts.executed)} executed sequence numbers`;
+    return {
+      facts: {
+        traceEvents: events,
+        ...counts,
+        restarts: this.restarts,
+        'states compared': this.states.compared,
+        traitors: traitors.join(', ') || 'none',
+      },
       ifInvalid: 'Not PBFT',
       unknownReasons: [
-        this.events === 0 && 'The trace is empty, so no rule was checked.',
-        missingStartsReason(silent, consumed),
-        this.executed === 0 &&
-          `No honest replica executed a request, so few rules were checked. The trace has ${count(this.events, 'event')}.`,
+        events === 0 && 'The trace is empty, so no rule was checked.',
+        missingStartsReason(this.silent, consumed),
+        counts.executed === 0 &&
+          `No honest replica executed a request, so few rules were checked. The trace has ${count(events, 'event')}.`,
       ],
       ifValid: `All rules hold over ${consumed}.`,
-      remark: beyond
-        ? ` There were ${traitors.length} traitors. PBFT tolerates only ${cluster.quorums.faulty} among ${replicas.length} replicas.`
-        : '',
-    });
+      remark:
+        this.hasViolation && traitors.length > faulty
+          ? ` There were ${traitors.length} traitors. PBFT tolerates only ${faulty} among ${ids.length} replicas.`
+          : '',
+    };
   }
 }

@@ -1,5 +1,8 @@
+import type { PbftMessage } from '../../../../spec/pbft/messages.js';
+import type { Replica } from '../../../../spec/pbft/replica.js';
 import { INVARIANT_RULES, type InvariantRuleName, invariantRule } from '../../../../spec/pbft/rules.js';
 import type { Rule } from '../../../../spec/specification.js';
+import type { SafetyChecker } from '../../engine/safety-checker.js';
 
 /** The invariants of `spec/pbft`, except the one about clients: traces of replicas do not show what clients accept. */
 const OF_THE_SPECIFICATION = Object.fromEntries(
@@ -90,6 +93,9 @@ export const SAFETY_RULES = {
 } as const satisfies Record<string, Rule>;
 
 export type SafetyRule = keyof typeof SAFETY_RULES;
+
+/** Where the rules report their violations. */
+export type PbftFindings = SafetyChecker<Replica, PbftMessage, SafetyRule>;
 
 function rule(name: keyof typeof DUTIES): Rule {
   return { name, ...DUTIES[name] };

@@ -1,6 +1,6 @@
 import { EpochLeaders } from '../../../core/contracts/quorum-facts.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { LogIndexMap } from '../safety/by-index.js';
+import { LogIndexMap } from './by-index.js';
 
 export interface CommittedTerm {
   readonly term: number;

@@ -1,25 +1,25 @@
-import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
-import type { FaultEvent, RunEvent } from '../../../core/history/events.js';
+import type { RaftMessage } from '../../../../spec/raft/messages.js';
+import type { Server } from '../../../../spec/raft/server.js';
+import type { JudgedProperty } from '../../../core/contracts/property.js';
+import type { FaultEvent } from '../../../core/history/events.js';
 import type { BuiltInStep } from '../../../core/history/trace.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
-import { RaftReader } from '../reader.js';
-import { checkApply } from './apply.js';
-import { ClusterFacts } from './cluster.js';
-import { advanceCommit, checkLeaderCompleteness } from './commit.js';
-import { ConfigurationUseChecker } from './configurations-in-use.js';
-import { onDurable } from './durability.js';
-import { checkDuty } from './duties.js';
-import { becomeLeader, recordCandidacy, recordVote } from './elections.js';
-import { append, installSnapshot } from './log.js';
-import { checkSend, recordReceive } from './messages.js';
+import type { RefusedStep } from '../../engine/refusals.js';
+import { type Mistake, SafetyChecker, type SafetyFindings } from '../../engine/safety-checker.js';
+import { raftProperties } from '../../properties.js';
+import { missingStartsReason } from '../../verdict.js';
+import { TraceToSpec } from '../traced-messages.js';
+import { LeadersAndCommits } from './commits.js';
+import { ConfigurationChecker } from './configurations.js';
+import { raftMistakes } from './mistakes.js';
 import { ReadChecker } from './reads.js';
-import { checkSnapshotState, checkStateAfterApply, comparedStateCounts } from './states.js';
-import { enterTerm, initState } from './terms.js';
+import { type RaftRule, SAFETY_RULES } from './rules.js';
+import { StateChecker } from './states.js';
 import { TimerChecker } from './timers/timers.js';
-import type { Timeouts } from './timers/timing.js';
+import type { RaftNode, Timeouts } from './timers/timing.js';
+import { type Stickiness, Voter } from './voter.js';
 
 /**
  * The highest rate at which a node's clock can be made to run (src/consensus/node/http-api.ts). At that rate, an
@@ -29,8 +29,8 @@ const FASTEST_CLOCK = 100;
 
 export interface RaftSafetyContext {
   readonly nodes: readonly NodeId[];
-  /** Whether nodes that hear from a leader may ignore candidates. Default: whether {@link stickToLeaderUs} is given. */
-  readonly stickToLeader?: boolean | undefined;
+  /** Whether nodes that hear from a leader may ignore candidates. */
+  readonly stickToLeader: boolean;
   /** Shortest election timeout, if nodes that hear from a leader ignore candidates (thesis §4.2.3). */
   readonly stickToLeaderUs?: Micros | undefined;
   /**
@@ -50,210 +50,145 @@ export interface RaftSafetyContext {
    * are not checked.
    */
   readonly timeouts?: Timeouts | undefined;
-  /** Number of entries that are kept after all nodes have compacted them; default: 16,384. */
-  readonly keptEntries?: number | undefined;
 }
 
-/**
- * Checks the trace of a whole cluster against Raft's five safety properties (Figure 3 of the paper), and against the
- * per-node rules that imply them.
- *
- * Each node's events must be in order. Events of different nodes may be interleaved in any way, because clocks differ
- * and containers deliver their traces late. So a rule uses either a single node's events, or facts that stay true:
- * which node led a term, and what was committed at an index. It compares two such facts as soon as both are known. Two
- * rules about reads need the real order, and are skipped without it.
- *
- * The trace of a killed node may lack its last events. So a missing event counts as a violation only if the same
- * process takes a later step. A rule such as "vote once per term" is checked on a node's own events only between two
- * restarts.
- */
-export function raftSafety(context: RaftSafetyContext, reader = new RaftReader(context.nodes)): Checker {
-  return new RaftSafety(context, reader);
-}
-
-class RaftSafety implements Checker {
-  readonly name = 'raft-safety';
-  readonly reads = 'trace';
-  readonly class = 'safety';
-  readonly hasViolation = () => this.cluster.violations.total > 0;
-  private readonly cluster: ClusterFacts;
-  private readonly servedReads: ReadChecker;
-  private readonly sticksOverRestarts: boolean;
-  private readonly inUse: ConfigurationUseChecker;
+/** Raft's five safety properties (Figure 3 of the paper), and the nodes' duties from which they follow. */
+export class RaftSafety extends SafetyChecker<Server, RaftMessage, RaftRule> {
+  /** The mapping shares it, so that a member that is not in the trace has one number. */
+  readonly translation: TraceToSpec;
+  private readonly past: LeadersAndCommits = new LeadersAndCommits(this);
+  private readonly states: StateChecker = new StateChecker(this);
+  private readonly reads: ReadChecker;
+  private readonly configurations: ConfigurationChecker;
   private readonly timers: TimerChecker | undefined;
-  private events = 0;
+  private readonly stickiness: Stickiness;
+  private readonly voters: Voter[] = [];
   private messages = 0;
 
-  constructor(
-    {
-      nodes,
-      stickToLeader = false,
-      stickToLeaderUs,
-      steadyClocks = false,
-      leases = false,
-      inOrder = false,
-      timeouts,
-      keptEntries,
-    }: RaftSafetyContext,
-    private readonly reader: RaftReader,
-  ) {
-    this.servedReads = new ReadChecker(inOrder);
-    const ignoresCandidatesUs =
-      stickToLeaderUs === undefined ? undefined : stickToLeaderUs / (steadyClocks ? 1 : FASTEST_CLOCK);
-    this.sticksOverRestarts = steadyClocks && leases;
-    this.cluster = new ClusterFacts(
-      nodes,
-      ignoresCandidatesUs,
-      keptEntries,
-      stickToLeader || stickToLeaderUs !== undefined,
-    );
-    this.inUse = new ConfigurationUseChecker(this.cluster);
-    this.timers = timeouts && new TimerChecker(this.cluster, timeouts);
+  constructor(context: RaftSafetyContext) {
+    const { nodes, stickToLeader, stickToLeaderUs, steadyClocks = false, leases = false, inOrder = false } = context;
+    super('raft-safety', nodes, SAFETY_RULES);
+    const mayIgnore = stickToLeader || stickToLeaderUs !== undefined;
+    const mustIgnoreUs = stickToLeaderUs && stickToLeaderUs / (steadyClocks ? 1 : FASTEST_CLOCK);
+    this.stickiness = { mayIgnore, mustIgnoreUs, outlastsRestarts: steadyClocks && leases };
+    this.translation = new TraceToSpec(nodes);
+    this.reads = new ReadChecker(this, this.past, inOrder);
+    this.configurations = new ConfigurationChecker(this, this.translation);
+    this.timers = context.timeouts && new TimerChecker(this, context.timeouts, mayIgnore);
   }
 
-  afterFault(event: FaultEvent): void {
-    this.timers?.afterFault(event);
+  protected override afterFault(event: FaultEvent): void {
+    this.timers?.findings.afterFault(event);
   }
 
-  observe(observed: RunEvent): void {
-    const { cluster, reader } = this;
-    const event = reader.read(observed);
-    if (event === undefined) return;
-    const node = cluster.members[reader.node];
-    if (node === undefined) return;
-    this.events++;
-    cluster.violations.step = event;
-    const { timeUs } = reader;
-    cluster.nowUs = timeUs;
-    const timers = this.timers?.nodes[reader.node];
-    timers?.beforeStep(event as BuiltInStep, reader);
-    if (node.duty !== null) checkDuty(cluster, node, node.duty, event);
+  override finish(): void {
+    this.timers?.finish();
+  }
+
+  beforeEvent(node: RaftNode): void {
+    const { name } = node.current;
+    this.timers?.beforeEvent(node);
+    this.voters[node.self]?.beforeEvent();
+    if (name === 'Send' || name === 'Receive') {
+      this.messages++;
+      if (name === 'Receive') this.configurations.receives(node);
+      return;
+    }
+    const event = node.current.event as BuiltInStep;
+    if (event.name === 'Append') this.past.appends(node, event.from);
+    else if (event.name === 'InitState')
+      this.configurations.restores(node, event.snapshotIndex, event.snapshotTerm, event.configuration);
+    else if (event.name === 'InstallSnapshot')
+      this.configurations.restores(node, event.index, event.term, event.configuration);
+  }
+
+  afterEvent(node: RaftNode): void {
+    if (node.current.message !== undefined) return;
+    const { past, states, reads } = this;
+    const { self } = node;
+    const event = node.current.event as BuiltInStep;
     switch (event.name) {
-      case 'Send':
-        this.messages++;
-        checkSend(cluster, node, event.to, reader);
-        break;
-      case 'Receive':
-        this.messages++;
-        this.inUse.receives(node, timeUs);
-        recordReceive(cluster, node, reader);
-        break;
       case 'Append':
-        enterTerm(cluster, node, event.term);
-        append(cluster, node, event.from, event.entries);
-        timers?.logChanged();
-        break;
-      case 'Durable':
-        onDurable(cluster, node, event.term, event.votedFor, event.lastIndex);
+        this.timers?.logChanged(node, event);
         break;
       case 'AdvanceCommit':
-        enterTerm(cluster, node, event.term);
-        advanceCommit(cluster, node, event.commitIndex, event.leader);
-        timers?.logChanged();
+        past.committed(node, event.term, event.commitIndex);
+        this.timers?.logChanged(node, event);
         break;
       case 'Apply':
-        checkApply(cluster, node, event.from, event.entries);
-        checkStateAfterApply(cluster, node, event.stateHash);
-        break;
-      case 'UpdateTerm':
-        enterTerm(cluster, node, event.term);
-        break;
-      case 'BecomeFollower':
-        enterTerm(cluster, node, event.term);
-        node.leading = false;
-        break;
-      case 'BecomePreCandidate':
-        enterTerm(cluster, node, event.term);
-        node.leading = false;
-        break;
-      case 'BecomeCandidate':
-        enterTerm(cluster, node, event.term);
-        node.forgetPeers();
-        recordCandidacy(cluster, node, event.term);
-        break;
-      case 'Vote':
-        enterTerm(cluster, node, event.term);
-        recordVote(cluster, node, event.term, event.candidate);
+        states.reached(self, event.from + event.entries.length - 1, event.stateHash, 'applied');
         break;
       case 'BecomeLeader':
-        enterTerm(cluster, node, event.term);
-        becomeLeader(cluster, node, event.term, event.voters);
-        this.servedReads.elected(node.id, event.term, timeUs);
+        past.elected(node, event.term, event.voters);
+        reads.elected(self, event.term);
         break;
       case 'InitState':
-        initState(cluster, node, event);
-        this.inUse.starts(node, timeUs);
-        // A restarted node cannot know when it last renewed a leader's lease, so assume that it just did. In term 0 it
-        // has renewed none.
-        if (this.sticksOverRestarts && event.term > 0) node.heardFromLeaderUs = timeUs;
-        checkSnapshotState(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered');
-        this.servedReads.forget(node.id);
+        this.voters[self] = new Voter(this, node, this.stickiness);
+        this.configurations.started(node);
+        past.started(node, event.snapshotIndex);
+        states.reached(self, event.snapshotIndex, event.stateHash, 'recovered');
+        reads.forget(self);
         break;
       case 'UseConfiguration':
-        this.inUse.adopts(node, event.configuration, timeUs);
+        this.configurations.adopts(node, event.configuration);
         break;
       case 'TakeSnapshot':
-        checkSnapshotState(cluster, node, event, 'took');
-        break;
-      case 'Compact':
-        node.compact(event.index);
-        this.forget();
+        states.reached(self, event.index, event.stateHash, 'took');
         break;
       case 'InstallSnapshot':
-        installSnapshot(cluster, node, event);
-        checkSnapshotState(cluster, node, event, 'installed');
+        past.installed(node, event.index);
+        states.reached(self, event.index, event.stateHash, 'installed');
         break;
       case 'ReadRequest':
-        enterTerm(cluster, node, event.term);
-        this.servedReads.arrives(cluster, node.id, event.read);
+        reads.arrives(self, event.read);
         break;
       case 'ServeRead':
-        enterTerm(cluster, node, event.term);
-        this.servedReads.serves(cluster, event);
+        reads.serves(self, event);
         break;
     }
   }
 
-  private forget(): void {
-    const { cluster } = this;
-    const index = cluster.compactedIndex();
-    if (index === undefined) return;
-    // Check this rule now, because it needs the entries that are about to be forgotten.
-    checkLeaderCompleteness(cluster);
-    cluster.forget(index);
+  /** Once a node has committed a wrong entry or removed a right one, its commit index proves nothing about the others. */
+  override awaits(invariant: string, of: 'state' | 'step'): boolean {
+    const isSpoilt = this.isBroken('StateMachineSafety') || this.isBroken('CommittedLogAppendOnly');
+    const readsCommits = invariant === 'StateMachineSafety' || invariant === 'LeaderCompleteness';
+    return !(isSpoilt && readsCommits) && super.awaits(invariant, of);
   }
 
-  conclude(): CheckResult {
-    const { cluster } = this;
-    const { violations } = cluster;
-    checkLeaderCompleteness(cluster);
-    const silent = cluster.members.filter((node) => !node.started).map((node) => node.id);
-    const facts = {
-      traceEvents: this.events,
-      messages: this.messages,
-      leaders: cluster.leaders.size,
-      committed: cluster.highestCommit,
-      restarts: cluster.restarts,
-      ...(this.inUse.shown > 0 && { configurationsShown: this.inUse.shown }),
-      ...comparedStateCounts(cluster),
-      ...this.servedReads.facts(),
-      ...this.timers?.conclude(),
-      ...violations.byRule(),
-    };
-    const consumed = `${count(this.events, 'trace event')} with ${count(cluster.leaders.size, 'successful election')} and ${count(cluster.highestCommit, 'committed entry')}`;
-    return verdictOnTrace({
-      checker: this.name,
-      facts,
-      violations,
+  protected mistakesIn(refusal: RefusedStep<Server>, node: RaftNode): Mistake<RaftRule>[] {
+    return raftMistakes(this, refusal, node);
+  }
+
+  properties(): JudgedProperty[] {
+    return raftProperties(this.past.leaders.size, this.past.highest?.index ?? 0);
+  }
+
+  protected findings(): SafetyFindings {
+    const { events } = this.engine;
+    const { shown } = this.configurations;
+    const [leaders, committed] = [this.past.leaders.size, this.past.highest?.index ?? 0];
+    const consumed = `${count(events, 'trace event')} with ${count(leaders, 'successful election')} and ${count(committed, 'committed entry')}`;
+    return {
+      facts: {
+        traceEvents: events,
+        messages: this.messages,
+        leaders,
+        committed,
+        restarts: this.restarts,
+        ...(shown > 0 && { configurationsShown: shown }),
+        ...this.states.facts(),
+        ...this.reads.facts(),
+        ...this.timers?.facts(),
+      },
       marked: this.timers?.findings.marked ?? [],
       ifInvalid: 'Not Raft',
       unknownReasons: [
-        this.events === 0 && 'The trace is empty, so no rule was checked.',
-        missingStartsReason(silent, consumed),
-        cluster.highestCommit === 0 &&
+        events === 0 && 'The trace is empty, so no rule was checked.',
+        missingStartsReason(this.silent, consumed),
+        committed === 0 &&
           `No entry was committed in the trace, so hardly any rule was checked. The trace has ${consumed}.`,
       ],
       ifValid: `Raft's safety properties hold over ${consumed}.`,
-    });
+    };
   }
 }

@@ -1,15 +1,14 @@
-import type { TraceEvent } from '../../../core/history/trace.js';
-import type { NodeId } from '../../../core/kernel/ids.js';
-import { getOrAdd } from '../../../core/kernel/maps.js';
+import type { BuiltInStep } from '../../../core/history/trace.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import type { ClusterFacts } from './cluster.js';
+import type { LeadersAndCommits } from './commits.js';
+import type { RaftFindings } from './rules.js';
 
-type Served = TraceEvent & { readonly name: 'ServeRead' };
+type Served = BuiltInStep & { readonly name: 'ServeRead' };
 
 /** The arrival of a read. */
 interface Arrival {
-  /** The highest index that any node had committed when the read arrived. */
-  readonly committed: number;
+  /** The highest commit of any node when the read arrived. */
+  readonly commit: LeadersAndCommits['highest'];
   readonly timeUs: Micros;
 }
 
@@ -20,46 +19,44 @@ interface Arrival {
  */
 export class ReadChecker {
   /** Reads that wait to be served, by node and number. */
-  private readonly waiting = new Map<NodeId, Map<number, Arrival>>();
+  private readonly waiting: Map<number, Arrival>[] = [];
   /** The most recently elected leader, that is, the one with the highest term. */
-  private latest: { readonly node: NodeId; readonly term: number; readonly timeUs: Micros } | undefined;
+  private latest: { readonly self: number; readonly term: number; readonly timeUs: Micros } | undefined;
   private checked = 0;
   private served = 0;
 
-  constructor(private readonly inOrder: boolean) {}
+  constructor(
+    private readonly safety: RaftFindings,
+    private readonly past: LeadersAndCommits,
+    private readonly inOrder: boolean,
+  ) {}
 
-  elected(node: NodeId, term: number, timeUs: Micros): void {
-    this.forget(node);
-    if (term > (this.latest?.term ?? 0)) this.latest = { node, term, timeUs };
+  elected(self: number, term: number): void {
+    this.forget(self);
+    if (term > (this.latest?.term ?? 0)) this.latest = { self, term, timeUs: this.safety.nowUs };
   }
 
   /** Forgets the reads that a node received before its restart or in an earlier leadership. */
-  forget(node: NodeId): void {
-    this.waiting.get(node)?.clear();
+  forget(self: number): void {
+    this.waiting[self] = new Map();
   }
 
-  arrives(cluster: ClusterFacts, node: NodeId, read: number): void {
-    if (!this.inOrder) return;
-    const waiting = getOrAdd(this.waiting, node, () => new Map());
-    waiting.set(read, { committed: cluster.highestCommit, timeUs: cluster.nowUs });
+  arrives(self: number, read: number): void {
+    if (this.inOrder) this.waiting[self]?.set(read, { commit: this.past.highest, timeUs: this.safety.nowUs });
   }
 
-  serves(cluster: ClusterFacts, event: Served): void {
+  serves(self: number, event: Served): void {
     this.served += event.reads.length;
     if (!this.inOrder || event.how === 'follower') return;
-    if (event.how === 'lease') {
-      this.leaseDisjoint(cluster, event);
-      const arrival = { committed: cluster.highestCommit, timeUs: event.timeUs };
-      for (const _ of event.reads) this.readFreshness(cluster, event, arrival);
-      return;
-    }
-    const waiting = this.waiting.get(event.node);
+    if (event.how === 'lease') this.leaseDisjoint(self, event);
     for (const read of event.reads) {
-      const arrival = waiting?.get(read);
-      // Skip a read whose arrival is unknown. `raft-steps` reports a read that was served without having been received.
-      if (arrival === undefined) continue;
-      waiting?.delete(read);
-      this.readFreshness(cluster, event, arrival);
+      const arrival =
+        event.how === 'lease'
+          ? { commit: this.past.highest, timeUs: this.safety.nowUs }
+          : this.waiting[self]?.get(read);
+      this.waiting[self]?.delete(read);
+      // `raft-steps` reports a read that was served without having been received.
+      if (arrival !== undefined) this.readFreshness(self, event, arrival);
     }
   }
 
@@ -67,42 +64,38 @@ export class ReadChecker {
    * Checks LeaseDisjoint (thesis §6.4.1): no later leader may be elected while a lease lasts. Clocks that drift by more
    * than the configured bound can violate this rule, and clients may then really read stale values.
    */
-  private leaseDisjoint(cluster: ClusterFacts, { node, term, timeUs, index }: Served): void {
-    const { latest } = this;
+  private leaseDisjoint(self: number, { term, index }: Served): void {
+    const { latest, safety } = this;
+    const [node, timeUs] = [safety.ids[self], safety.nowUs];
     if (latest === undefined || latest.term <= term) return;
-    cluster.report(
-      'LeaseDisjoint',
-      `${node} served a lease read in term ${term}, although ${latest.node} already led term ${latest.term}`,
-      [node, latest.node],
-      [
-        `${showTime(latest.timeUs)}: ${latest.node} became leader of term ${latest.term}.`,
+    safety.report({
+      rule: 'LeaseDisjoint',
+      title: `${node} served a lease read in term ${term}, although ${safety.ids[latest.self]} already led term ${latest.term}`,
+      nodes: [self, latest.self],
+      story: [
+        safety.told(latest, `became leader of term ${latest.term}`),
         `${showTime(timeUs)}: ${node} considered its lease of term ${term} valid and served a read at index ${index}.`,
         'A lease must end before the voters can elect another leader (thesis §6.4.1), on every clock within the drift bound.',
       ],
-      timeUs,
-    );
+    });
   }
 
   /** Checks ReadFreshness (§8): a read must see everything that any node had committed when the read arrived. */
-  private readFreshness(cluster: ClusterFacts, { node, how, index, timeUs }: Served, arrival: Arrival): void {
+  private readFreshness(self: number, { how, index }: Served, arrival: Arrival): void {
+    const { commit } = arrival;
     this.checked++;
-    if (index >= arrival.committed) return;
-    const commit = cluster.committed.get(arrival.committed);
-    cluster.report(
-      'ReadFreshness',
-      `${node} served a read at index ${index}, although index ${arrival.committed} was committed before the read arrived`,
-      [node, ...(commit ? [commit.node] : [])],
-      [
-        ...(commit
-          ? [
-              `${showTime(commit.timeUs)}: ${commit.node} committed index ${arrival.committed} of term ${commit.cell.term}.`,
-            ]
-          : []),
+    if (commit === undefined || index >= commit.index) return;
+    const [node, timeUs] = [this.safety.ids[self], this.safety.nowUs];
+    this.safety.report({
+      rule: 'ReadFreshness',
+      title: `${node} served a read at index ${index}, although index ${commit.index} was committed before the read arrived`,
+      nodes: [self, commit.self],
+      story: [
+        this.past.told(commit),
         `${showTime(arrival.timeUs)}: a read arrived at ${node}.`,
         `${showTime(timeUs)}: ${node} served the read by ${how} from the state after index ${index}, so the read misses later writes (§8).`,
       ],
-      timeUs,
-    );
+    });
   }
 
   facts(): Record<string, number | string> {

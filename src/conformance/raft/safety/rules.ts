@@ -1,4 +1,7 @@
+import type { RaftMessage } from '../../../../spec/raft/messages.js';
+import type { Server } from '../../../../spec/raft/server.js';
 import type { Rule } from '../../../../spec/specification.js';
+import type { SafetyChecker } from '../../engine/safety-checker.js';
 
 /** @param section of the Raft paper, unless it says "thesis". With "after", the rule has a bound that the source lacks. */
 function rule(section: string, statement: string): Omit<Rule, 'name'> {
@@ -96,4 +99,5 @@ export const SAFETY_RULES = {
 
 export type RaftRule = keyof typeof SAFETY_RULES;
 
-export const RULES = Object.keys(SAFETY_RULES) as readonly RaftRule[];
+/** Where the rules report their violations. */
+export type RaftFindings = SafetyChecker<Server, RaftMessage, RaftRule>;

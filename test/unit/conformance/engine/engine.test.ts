@@ -35,16 +35,8 @@ function judge(
     if (step === 'fault') checker.afterFault?.({ timeUs } as FaultEvent);
     else checker.observe({ kind: 'trace', timeUs, node: step[0], ...step[1] } as TraceEvent);
   });
-  return checker.conclude(0) as CheckResult;
+  return checker.conclude();
 }
-
-const second = (kind?: string) => (): CheckResult => ({
-  checker: 'token-safety',
-  verdict: kind ? 'invalid' : 'valid',
-  summary: '',
-  facts: {},
-  anomalies: kind ? [{ kind, title: 'two have it', story: [], operations: [] }] : [],
-});
 
 /** A broken specification, in which a node keeps the token when it passes it on. */
 function keeping(): Partial<Mapping> {
@@ -150,21 +142,11 @@ describe('the engine', () => {
     expect(judge(['fault', ...ROUND], { cutsAfter: [] }).facts.cuts).toBe(2);
   });
 
-  it('reports a violated invariant, unless the second opinion differs', () => {
+  it('reports a violated invariant', () => {
     const twice = pass('a', 'b', 1);
     expect(judge(twice, keeping()).summary).toBe(
       'Violations of the invariants of the token ring (OneHolder): a and b have the token.',
     );
-    expect(judge(twice, keeping(), { secondOpinion: second('OneHolder') }).verdict).toBe('invalid');
-    expect(judge(twice, keeping(), { secondOpinion: second() })).toMatchObject({
-      verdict: 'unknown',
-      reason: 'harness',
-    });
-  });
-
-  it('fails as a harness if only the second opinion finds an invariant violated', () => {
-    expect(judge(ROUND, {}, { secondOpinion: second('OneHolder') })).toMatchObject({ reason: 'harness' });
-    expect(judge(ROUND, {}, { secondOpinion: second('OwnRule') }).verdict).toBe('valid');
   });
 
   it('fails as a harness if the mapping names a variable that does not exist', () => {

@@ -1,20 +1,21 @@
 import { expect, it } from 'vitest';
-import { parallelRaftSafety } from '../../../../src/conformance/parallel-raft/safety/parallel-raft-safety.js';
+import { parallelRaftCheckers } from '../../../../src/conformance/parallel-raft/checkers.js';
 import type { BuiltInStep } from '../../../../src/core/history/trace.js';
+import { safetyOf } from '../../../support/safety.js';
 
 function start(snapshotIndex: number): BuiltInStep {
   return { name: 'StartNode', term: 1, votedFor: null, mergeTerm: 1, snapshotIndex, entries: [], stateHash: 0 };
 }
 
 async function violationsOf(...steps: BuiltInStep[]): Promise<string[]> {
-  const checker = parallelRaftSafety(['n1', 'n2']);
+  const checker = safetyOf(parallelRaftCheckers({ nodes: ['n1', 'n2'], inOrder: true }, { lookBehind: 4 }));
   for (const [timeUs, step] of steps.entries()) checker.observe({ kind: 'trace', timeUs, node: 'n1', ...step });
   return (await checker.conclude(1000)).anomalies.map(({ title }) => title);
 }
 
 it.each([
-  [0, ['n1 lost entry 1, which it had acknowledged']],
-  [2, ['n1 lost entry 3, which it had acknowledged']],
+  [0, ['n1 restarted without entries that it had acknowledged']],
+  [2, ['n1 restarted without entries that it had acknowledged']],
   [3, []],
 ])('a node acknowledges entries 1 and 3, and restarts with a snapshot up to %i', async (snapshotIndex, expected) => {
   const message = {

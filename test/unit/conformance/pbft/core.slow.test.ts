@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { pbftSafety, pbftStepsChecker } from '../../../../src/conformance/pbft/index.js';
+import { pbftCheckers } from '../../../../src/conformance/pbft/checkers.js';
 import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
@@ -9,10 +9,10 @@ import type { ChaosOptions } from '../../consensus/pbft/chaos.js';
 import { traceChaos, traceTraitors } from './chaos-run.js';
 import { nodeByNode } from './trace.js';
 
-async function judged(checker: Checker, events: readonly TraceEvent[]): Promise<string> {
-  for (const event of events) checker.observe(event);
-  const { verdict, summary } = await checker.conclude(1000);
-  return verdict === 'valid' ? 'valid' : summary;
+async function judged(checkers: readonly Checker[], events: readonly TraceEvent[]): Promise<string[]> {
+  for (const event of events) for (const checker of checkers) checker.observe(event);
+  const results = await Promise.all(checkers.map((checker) => checker.conclude(1000)));
+  return results.map(({ verdict, summary }) => (verdict === 'valid' ? 'valid' : summary));
 }
 
 /**
@@ -24,15 +24,11 @@ async function readings(
   nodes: readonly string[],
   authentication: (typeof AUTHENTICATIONS)[number],
 ): Promise<string[]> {
-  const options = { nodes, logWindow: 20 };
-  const steps = { ...options, authentication, checkpointInterval: 5 };
+  const settings = { authentication, logWindow: 20, checkpointInterval: 5 };
   return [
-    await judged(pbftSafety({ ...options, inOrder: true }), events),
-    await judged(pbftSafety(options), events),
-    await judged(pbftSafety(options), nodeByNode(events, nodes)),
-    await judged(pbftStepsChecker({ ...steps, inOrder: true }), events),
-    await judged(pbftStepsChecker(steps), events),
-    await judged(pbftStepsChecker(steps), nodeByNode(events, nodes)),
+    ...(await judged(pbftCheckers({ nodes, inOrder: true }, settings), events)),
+    ...(await judged(pbftCheckers({ nodes, inOrder: false }, settings), events)),
+    ...(await judged(pbftCheckers({ nodes, inOrder: false }, settings), nodeByNode(events, nodes))),
   ];
 }
 
@@ -77,10 +73,14 @@ it('a primary makes no proposal of its own before the pre-prepares with which it
   const verdictOf = (trace: Trace, options: Sized) => {
     const events: TraceEvent[] = [];
     trace({ ...options, options: { authentication: 'macs' } }, (event) => events.push(event));
-    return judged(pbftSafety({ nodes: nodeIds(options.size), inOrder: true, logWindow: 20 }), events);
+    const settings = { authentication: 'macs', logWindow: 20, checkpointInterval: 5 } as const;
+    return judged(pbftCheckers({ nodes: nodeIds(options.size), inOrder: true }, settings), events);
   };
   // In the first run, the view's checkpoint becomes stable as the view begins. In the second, the primary has the
   // checkpoint's state on its own disk.
-  expect(await verdictOf(traceChaos, { seed: 7, size: 7 })).toBe('valid');
-  expect(await verdictOf(traceTraitors, { seed: 5091, size: 5, faultsMs: 3000, recoveryMs: 1000 })).toBe('valid');
+  expect(await verdictOf(traceChaos, { seed: 7, size: 7 })).toEqual(['valid', 'valid']);
+  expect(await verdictOf(traceTraitors, { seed: 5091, size: 5, faultsMs: 3000, recoveryMs: 1000 })).toEqual([
+    'valid',
+    'valid',
+  ]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pbftCheckers } from '../../../../src/conformance/pbft/checkers.js';
-import { BEGINNING, breaks, holds } from './judge-safety.js';
+import { BEGINNING, breaks, holds, refuses } from './judge-safety.js';
 import { diverges, judgeEvents, steps } from './judge-steps.js';
 import {
   digestOf,
@@ -131,14 +131,14 @@ describe('decisions learnt from other replicas, over the whole cluster', () => {
     breaks('DecisionAuthentic', ...ALONE, ...says('n1'), decides(['n1', 'n2'])));
 
   it('DecisionAuthentic: an honest replica that is counted has executed the request', async () => {
-    await breaks('DecisionAuthentic', ...ALONE, ...says('n1', 6), ...says('n2', 6), decides(['n1', 'n2'], 6));
+    await refuses('LearnDecision', ...ALONE, ...says('n1', 6), ...says('n2', 6), decides(['n1', 'n2'], 6));
     await holds(...ALONE, turns('n1'), turns('n2'), ...says('n1', 6), ...says('n2', 6), decides(['n1', 'n2'], 6));
   });
 
   it('QuorumDistinct: each replica is counted once', () =>
     breaks('QuorumDistinct', ...ALONE, ...says('n1'), decides(['n1', 'n1'])));
 
-  it('that f+1 traitors made up are steps of the specification, and the two checks do not disagree about them', async () => {
+  it('that f+1 traitors made up are steps of the specification', async () => {
     const lies = [
       turns('n1'),
       turns('n2'),

@@ -1,15 +1,18 @@
 import { expect } from 'vitest';
-import { pbftSafety } from '../../../../src/conformance/pbft/index.js';
+import { pbftCheckers } from '../../../../src/conformance/pbft/checkers.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
+import { safetyOf } from '../../../support/safety.js';
 import { eventsOf, type Line, NODES, nodeByNode, orders, STARTS, WINDOW } from './trace.js';
+
+const SETTINGS = { authentication: 'signatures', logWindow: WINDOW } as const;
 
 export async function judgeEvents(
   events: readonly TraceEvent[],
   inOrder: boolean,
   nodes: readonly string[] = NODES,
 ): Promise<CheckResult> {
-  const checker = pbftSafety({ nodes, inOrder, logWindow: WINDOW });
+  const checker = safetyOf(pbftCheckers({ nodes, inOrder }, SETTINGS));
   for (const event of events) checker.observe(event);
   return checker.conclude(1000);
 }
@@ -37,18 +40,31 @@ export async function holds(...lines: readonly Line[]): Promise<void> {
   }
 }
 
-/**
- * Expects that these lines break exactly these rules, the most serious first, in whichever order the events are read.
- */
+/** The rules that each check finds broken, for the events in their real order and in three other readings. */
+async function readings(lines: readonly Line[]): Promise<{ safety: string[]; steps: string[] }[]> {
+  const ends = NODES.map((node): Line => [node, { name: 'Turn', behaviour: null }]);
+  const events = eventsOf([...BEGINNING, ...lines, ...ends]);
+  const orders = [events, events, nodeByNode(events), nodeByNode(events, [...NODES].reverse())];
+  return Promise.all(
+    orders.map(async (order, position) => {
+      const checkers = pbftCheckers({ nodes: NODES, inOrder: position === 0 }, SETTINGS);
+      for (const event of order) for (const checker of checkers) checker.observe(event);
+      const [safety = [], steps = []] = await Promise.all(
+        checkers.map(async (each) => kinds(await each.conclude(1000))),
+      );
+      return { safety, steps };
+    }),
+  );
+}
+
+/** Expects that these lines break exactly these rules, the most serious first, and that no reading of them passes. */
 export async function breaks(rules: string | string[], ...lines: readonly Line[]): Promise<void> {
-  const events = eventsOf([
-    ...BEGINNING,
-    ...lines,
-    ...NODES.map((node): Line => [node, { name: 'Turn', behaviour: null }]),
-  ]);
-  const expected = [rules].flat();
-  expect(kinds(await judgeEvents(events, true))).toEqual(expected);
-  expect(kinds(await judgeEvents(events, false))).toEqual(expected);
-  expect(kinds(await judgeEvents(nodeByNode(events), false))).toEqual(expected);
-  expect(kinds(await judgeEvents(nodeByNode(events, [...NODES].reverse()), false))).toEqual(expected);
+  const all = await readings(lines);
+  expect(all[0]?.safety).toEqual([rules].flat());
+  for (const { safety, steps } of all) expect([...safety, ...steps]).not.toEqual([]);
+}
+
+/** Expects that `pbft-steps` refuses these lines by this rule, in whichever order the events are read. */
+export async function refuses(rule: string, ...lines: readonly Line[]): Promise<void> {
+  for (const { steps } of await readings(lines)) expect(steps).toContain(rule);
 }

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { pbftStepsChecker } from '../../../../src/conformance/pbft/index.js';
+import { pbftStepsChecker } from '../../../../src/conformance/pbft/pbft-steps.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { BEGINNING } from './judge-safety.js';

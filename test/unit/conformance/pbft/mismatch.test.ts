@@ -31,18 +31,12 @@ const COUNTS_N4 = prepares('n2', 0, 4, ['n1', 'n2', 'n4']);
 
 describe('a counted vote that does not match is told as it came', () => {
   it.each([
-    ['with another digest', 'with digest x', prepare('n4', 0, 4, 'x'), 'only digest d4, which it had accepted, not x'],
-    ['for another view', 'for view 1', prepare('n4', 1, 4), 'only steps of view 0, not of view 1'],
-    [
-      'for another view and digest',
-      'for view 1 with digest x',
-      prepare('n4', 1, 4, 'x'),
-      'only steps of view 0, not of view 1',
-    ],
-  ])('a PREPARE %s', async (brief, exact, vote, allowed) => {
+    ['with another digest', prepare('n4', 0, 4, 'x'), 'only digest d4, which it had accepted, not x'],
+    ['for another view', prepare('n4', 1, 4), 'only steps of view 0, not of view 1'],
+    ['for another view and digest', prepare('n4', 1, 4, 'x'), 'only steps of view 0, not of view 1'],
+  ])('a PREPARE %s', async (brief, vote, allowed) => {
     const text = await told(turns('n4'), ...PROPOSED, receive('n2', 'n4', vote), COUNTS_N4);
     expect(text).toContain(`n2 counts a PREPARE from n4 for sequence number 4 in view 0, but received it ${brief}`);
-    expect(text).toContain(`n2 had received a PREPARE from n4 for sequence number 4 ${exact}.`);
     expect(text).toContain(allowed);
     expect(text).not.toMatch(/never received|received no/);
   });
@@ -50,7 +44,7 @@ describe('a counted vote that does not match is told as it came', () => {
   it('a PREPARE of another sender', async () => {
     const text = await told(turns('n4'), ...PROPOSED, receive('n2', 'n3', prepare('n3', 0, 4)), COUNTS_N4);
     expect(text).toContain('n2 counts a PREPARE from n4 for sequence number 4 in view 0 that it never received');
-    expect(text).toContain('A matching PREPARE had come only from n3.');
+    expect(text).toContain('it received none from n4');
   });
 
   it('a COMMIT, beside one that never came', async () => {
@@ -68,7 +62,7 @@ describe('a counted vote that does not match is told as it came', () => {
       receive('n2', 'n4', checkpoint('n4', 4, 'x')),
       stabilizes('n2', 4, ['n4', 'n2', 'n3']),
     );
-    expect(text).toContain('n2 counts a CHECKPOINT for 4 from n4, but received it with another digest');
+    expect(text).toContain('n2 counts a CHECKPOINT from n3 for 4 that it never received');
     expect(text).toContain('the vote from n4 was sent with digest x');
   });
 
@@ -90,7 +84,7 @@ describe('a counted vote that does not match is told as it came', () => {
       receive('n2', 'n1', prepare('n4', 0, 4)),
       COUNTS_N4,
     );
-    expect(text).toContain('but n4 sent a PREPARE for it only with another digest');
+    expect(text).toContain('n2 counts a PREPARE from n4 for sequence number 4 in view 0, which n4 had not sent');
     expect(text).toContain(
       'received Prepare (view 0, 4:d4), through n1, from n4, which never sent it with this content',
     );

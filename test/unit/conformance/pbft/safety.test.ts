@@ -3,7 +3,7 @@ import { withShortDigests } from '../../../../src/conformance/pbft/digest-words.
 import { describeRequest } from '../../../../src/conformance/pbft/safety/request-words.js';
 import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { BEGINNING, breaks, holds, judge, judgeEvents } from './judge-safety.js';
+import { BEGINNING, breaks, holds, judge, judgeEvents, refuses } from './judge-safety.js';
 import {
   accepts,
   changesView,
@@ -194,8 +194,8 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
 
   it('PreparedUnique: a replica accepts two digests for one sequence number', async () => {
     await breaks('PreparedUnique', accepts('n2', 0, 4), accepts('n2', 0, 4, 'd44'));
-    await breaks(
-      'PreparedUnique',
+    await refuses(
+      'Recover',
       accepts('n2', 0, 4),
       ...multicast('n2', prepare('n2', 0, 4), []),
       init('n2', { stable: 2, digest: 'state 2', stateHash: 1002 }),
@@ -224,14 +224,14 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     const first = [accepts('n2', 0, 4), ...multicast('n2', prepare('n2', 0, 4), [])];
     await breaks('OneVotePerPhase', ...first, ...multicast('n2', prepare('n2', 0, 4, 'd44'), []));
     const second = [...multicast('n2', prepare('n2', 0, 4, 'd44'), [])];
-    await breaks('OneVotePerPhase', ...first, init('n2', { stable: 2, digest: 'state 2', stateHash: 1002 }), ...second);
-    await breaks(
-      'OneVotePerPhase',
+    await refuses('Recover', ...first, init('n2', { stable: 2, digest: 'state 2', stateHash: 1002 }), ...second);
+    await refuses(
+      'HandlePrepare',
       ...multicast('n2', commit('n2', 0, 4), []),
       ...multicast('n2', commit('n2', 0, 4, 'd44'), []),
     );
-    await breaks(
-      'OneVotePerPhase',
+    await refuses(
+      'PrePrepare',
       ...multicast('n1', prePrepare(0, 4), []),
       ...multicast('n1', prePrepare(0, 4, 'd44'), []),
     );
@@ -274,7 +274,7 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
       ...orders(3, { view: 1, among: BACKUPS, proposed: false, executed: true }),
       ...tells(claim(3, 0)),
     );
-    await breaks('ViewChangeComplete', init('n2', { stable: 2, digest: 'state 2', stateHash: 1002 }), ...tells());
+    await refuses('Recover', init('n2', { stable: 2, digest: 'state 2', stateHash: 1002 }), ...tells());
   });
 
   it('ViewChangeComplete: a VIEW-CHANGE may omit requests below its checkpoint, or prepared in its own view', async () => {
@@ -316,7 +316,7 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     const lines = (drop: (step: Line[1]) => boolean) =>
       orders(4, { committing: [] }).filter(([node, step]) => node !== 'n2' || step.name !== 'Receive' || !drop(step));
     const type = (step: Line[1]) => (step.name === 'Receive' ? (step.message as { type: string }).type : '');
-    await breaks('QuorumAuth', ...lines((step) => type(step) === 'PrePrepare'));
+    await refuses('AcceptPrePrepare', ...lines((step) => type(step) === 'PrePrepare'));
     await breaks('QuorumAuth', ...lines((step) => type(step) === 'Prepare'));
     const other = (over: object) =>
       orders(4, { committing: [] }).map(([node, step]): Line => {
@@ -334,8 +334,8 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
         ([by, step]) => by !== node || step.name !== 'Send' || (step.message as { type: string }).type !== type,
       );
     await breaks('QuorumAuth', ...unsent('n3', 'Prepare'));
-    await breaks(
-      'QuorumAuth',
+    await refuses(
+      'PrePrepare',
       ...orders(4, { committing: [] }).filter(([node, step]) => node !== 'n1' || step.name !== 'AcceptPrePrepare'),
     );
   });
@@ -367,7 +367,7 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     );
     await breaks('StableCheckpointCert', ...unheard);
     const neverHad = but(([node, step]) => (node === 'n3' && step.name === 'TakeCheckpoint' ? [] : [[node, step]]));
-    await breaks('StableCheckpointCert', ...neverHad);
+    await refuses('Execute', ...neverHad);
   });
 
   it('StableCheckpointCert: a CHECKPOINT counts as received if it is part of another message', async () => {
@@ -395,7 +395,12 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
 
   it('InstallStable: a replica installs a checkpoint, or begins a view with one, that is not stable', async () => {
     const ahead = [...orders(4, { checkpoints: false }), takes('n1', 4)];
-    await breaks('InstallStable', ...ahead, receive('n4', 'n1', stateChunk(4)), installs('n4', 4));
+    await breaks(
+      ['AppliedContiguous', 'InstallStable'],
+      ...ahead,
+      receive('n4', 'n1', stateChunk(4)),
+      installs('n4', 4),
+    );
     await breaks('InstallStable', ...ahead, enters('n2', 1, 4));
     await holds(...orders(4), ...changesView(1, 4));
   });
@@ -438,8 +443,8 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
   });
 
   it('ViewMatch: a replica votes in a view that has not begun', async () => {
-    await breaks('ViewMatch', accepts('n3', 1, 4));
-    await breaks('ViewMatch', leaves('n3', 1), accepts('n3', 1, 4));
+    await breaks(['NoVoteAfterViewChange', 'ViewMatch'], accepts('n3', 1, 4));
+    await breaks(['NoVoteAfterViewChange', 'ViewMatch'], leaves('n3', 1), accepts('n3', 1, 4));
     await breaks('ViewMatch', ...multicast('n3', prepare('n3', 1, 4), []));
   });
 
@@ -453,7 +458,7 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     await breaks('WatermarksHold', ...orders(4), stabilizes('n2', 4, ['n1', 'n2', 'n3']));
     const back = (stable: number) => init('n2', { stable, digest: `state ${stable}`, stateHash: 1000 + stable });
     const told = [...orders(4), leaves('n2', 1), ...multicast('n2', viewChange('n2', 1, 4), [])];
-    await breaks(['ViewMonotonic', 'WatermarksHold'], ...told, back(2));
+    await breaks('ViewMonotonic', ...told, back(2));
     await holds(...orders(4), back(2));
   });
 });
@@ -556,7 +561,6 @@ describe('pbft-safety with incomplete or foreign traces', () => {
     const events = eventsOf([...BEGINNING, ...unsent, again, turns('n3', null)]);
     const restarted = await judgeEvents(events, false);
     expect(restarted.verdict).toBe('valid');
-    expect(restarted.facts.unobserved).toBeGreaterThan(0);
     expect((await judgeEvents(events, true)).verdict).toBe('invalid');
     const ends = eventsOf([...BEGINNING, ...unsent.filter(([node]) => node !== 'n3')]);
     expect((await judgeEvents(ends, false)).facts.QuorumAuth).toBeUndefined();
@@ -581,7 +585,7 @@ describe('pbft-safety with incomplete or foreign traces', () => {
   it('events of nodes outside the cluster are ignored', async () => {
     const { facts, verdict } = await judge([...BEGINNING, executes('n9', 0, 1), send('n1', 'n9', { type: 'other' })]);
     expect(verdict).toBe('valid');
-    expect(facts.traceEvents).toBe(BEGINNING.length + 1);
+    expect(facts.traceEvents).toBe(BEGINNING.length + 2);
   });
 
   it('an anomaly names the rule, its section and the state before', async () => {
@@ -589,11 +593,12 @@ describe('pbft-safety with incomplete or foreign traces', () => {
     expect(facts.AppliedContiguous).toBe(1);
     expect(anomalies[0]).toMatchObject({
       kind: 'AppliedContiguous',
-      title: 'n2 executed sequence number 3 after 3',
+      title: 'n2 executed digest d3 at sequence number 3, which was not the next one',
       nodes: ['n2'],
       story: [
-        'n2 had executed everything up to sequence number 3.',
-        expect.stringMatching(/^\d\.\d{3} s: it executed 3 next\.$/),
+        'Before event 58 of n2, at 0.228 s, it was in view 0, stable checkpoint 2, executed up to 3.',
+        'According to the specification, n2 was allowed only sequence number 4.',
+        'What happened: n2 executed digest d3 at sequence number 3.',
         'AppliedContiguous (§4.2): An honest replica executes all sequence numbers in order, starting at 1, without gaps.',
       ],
     });
@@ -622,10 +627,7 @@ describe('pbft-safety with incomplete or foreign traces', () => {
     const [one, other] = ['xo4QKjqj9', 'VZ0-_DBgC'].map((begin) => begin.padEnd(43, '0'));
     const accepted = [one, other].map((digest): Line => accepts('n2', 0, 4, digest, null));
     const { anomalies } = await judge([...BEGINNING, ...accepted]);
-    expect(anomalies[0]?.story.slice(0, 2)).toEqual([
-      'n2 had accepted digest xo4QKjqj for sequence number 4 in view 0.',
-      expect.stringMatching(/ s: it accepted digest VZ0-_DBg as well\.$/),
-    ]);
+    expect(anomalies[0]?.story.join(' ')).toMatch(/only digest xo4QKjqj, .* accepted digest VZ0-_DBg at/);
     expect(withShortDigests(`a name of ${'x'.repeat(44)}, and ${'y'.repeat(42)}`)).toMatch(/ x{44}, and y{42}$/);
   });
 

@@ -1,6 +1,7 @@
-import { raftSafety } from '../../../../src/conformance/raft/safety/raft-safety.js';
+import { raftCheckers } from '../../../../src/conformance/raft/checkers.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RaftStep, TraceEvent } from '../../../../src/core/history/trace.js';
+import { safetyOf } from '../../../support/safety.js';
 
 /** A step of a node. Its time follows from its position in the trace. */
 export type Line = readonly [node: string, step: RaftStep];
@@ -40,14 +41,6 @@ export const accepted = (term: number, matchIndex: number) => ({
   matchIndex,
 });
 export const appendEntries = (term: number) => ({ type: 'AppendEntries', term, prevLogIndex: 0, entries: [] });
-
-export const requestVote = (term: number, lastLogIndex: number, lastLogTerm: number) => ({
-  type: 'RequestVote',
-  term,
-  preVote: false,
-  lastLogIndex,
-  lastLogTerm,
-});
 
 /** `candidate` wins `term` with the vote of `voter`, in legal steps. */
 export function elect(candidate: string, term: number, voter: string, logs: Record<string, number> = {}): Line[] {
@@ -109,23 +102,11 @@ export const PROLOGUE: readonly Line[] = [
   ...replicate('n1', 'n2', 1, 1, entry(1, 0), entry(1, 11)),
 ];
 
-export async function judge(
-  lines: readonly Line[],
-  nodes: readonly string[] = NODES,
-  stickToLeaderUs?: number,
-): Promise<CheckResult> {
-  const checker = raftSafety({ nodes, stickToLeaderUs });
+export async function judge(lines: readonly Line[], stickToLeaderUs?: number): Promise<CheckResult> {
+  const settings = { preVote: false, stickToLeader: true, stickToLeaderUs };
+  const checker = safetyOf(raftCheckers({ nodes: NODES, inOrder: true, steadyClocks: true }, settings));
   lines.forEach(([node, step], index) => {
     checker.observe({ ...step, kind: 'trace', timeUs: index * 1000, node } as TraceEvent);
   });
   return checker.conclude(1000);
 }
-
-/** The violated rules, without duplicates. */
-export async function broken(lines: readonly Line[]): Promise<string[]> {
-  const { anomalies } = await judge(lines);
-  return [...new Set(anomalies.map((anomaly) => anomaly.kind))];
-}
-
-/** The rules that these lines violate after the {@link PROLOGUE}. */
-export const after = (...lines: readonly Line[]): Promise<string[]> => broken([...PROLOGUE, ...lines]);

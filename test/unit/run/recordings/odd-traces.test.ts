@@ -150,7 +150,9 @@ describe('the limits of traces', () => {
     const { checks } = await check([start, send('n1', 'n2', 'ReportEntries', report), start], {
       system: 'parallel-raft',
     });
-    expect(checks[0]?.anomalies.map(({ title }) => title)).toContain('n1 lost entry 1, which it had acknowledged');
+    expect(checks[0]?.anomalies.map(({ title }) => title)).toContain(
+      'n1 restarted without entries that it had acknowledged',
+    );
   });
 
   const nested = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;

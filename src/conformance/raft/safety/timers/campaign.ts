@@ -1,8 +1,9 @@
+import type { RaftMessage } from '../../../../../spec/raft/messages.js';
+import { isQuorumOf, isVoter } from '../../../../../spec/raft/quorums.js';
 import { enumerated } from '../../../../core/kernel/count.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
-import type { RaftMessageView } from '../../message.js';
-import type { RaftNode } from '../node.js';
-import { NEVER, type TimerContext } from './timing.js';
+import { NEVER, type RaftNode, type TimerContext } from './timing.js';
 
 /**
  * Checks one round of votes or pre-votes: the candidate must promptly ask all voters, and promptly act on a majority. A
@@ -22,26 +23,26 @@ export class CandidateTimers {
     private readonly term: number,
     readonly isPreVote: boolean,
   ) {
-    this.granted = new Set([node.nodeIndex]);
+    this.granted = new Set([node.self]);
   }
 
-  asks(nodeIndex: number, request: RaftMessageView, timeUs: Micros): void {
+  asks(request: RaftMessage, timeUs: Micros): void {
     if (!this.isOwn(request)) return;
     if (this.asked.size === 0) this.dueUs = timeUs + this.timing.heartbeatUs;
-    this.asked.add(nodeIndex);
+    this.asked.add(request.to);
   }
 
-  hears(nodeIndex: number, response: RaftMessageView, timeUs: Micros): void {
-    if (!this.isOwn(response) || response.granted !== true || this.hasWon) return;
-    this.granted.add(nodeIndex);
-    this.hasWon = this.node.voters.lacking((each) => this.granted.has(each)) <= 0;
+  hearsGrant(response: RaftMessage, timeUs: Micros): void {
+    if (!this.isOwn(response) || this.hasWon) return;
+    this.granted.add(response.from);
+    this.hasWon = isQuorumOf(this.node.state, (each) => this.granted.has(each));
     if (this.hasWon) this.dueUs = timeUs + this.timing.heartbeatUs;
   }
 
   /** Checks VotesCounted and VotersAsked. Called when the node takes a step after {@link dueUs}. */
   overdue(): void {
     const { timing, node, term, dueUs } = this;
-    const { id, voters } = node;
+    const id = timing.ids[node.self] as NodeId;
     const span = { nodes: [id], fromUs: dueUs - timing.heartbeatUs, toUs: dueUs };
     const votes = `${this.isPreVote ? 'pre-votes' : 'votes'} for term ${term}`;
     const later = `${showTime(dueUs)}: ${formatDuration(timing.heartbeatUs)} later`;
@@ -55,14 +56,14 @@ export class CandidateTimers {
         title: `${id} did not become ${next}, although it had a majority of the ${votes}`,
         story: [
           `${showTime(span.fromUs)}: ${id} had the ${votes} of ${granting}, which are a majority.`,
-          ...voters.explain(id),
+          ...timing.explainVoters(node),
           `${later}, it had not become ${next} (§5.2).`,
         ],
       }));
       return;
     }
     const left = timing.ids.filter(
-      (each, nodeIndex) => each !== id && voters.includes(each) && !this.asked.has(nodeIndex),
+      (each, nodeIndex) => each !== id && isVoter(node.state, nodeIndex) && !this.asked.has(nodeIndex),
     );
     if (left.length === 0) return;
     timing.suspect(span, () => ({
@@ -71,13 +72,13 @@ export class CandidateTimers {
       title: `${id} asked for ${votes}, but left out ${enumerated(left)}`,
       story: [
         `${showTime(span.fromUs)}: ${id} began to ask for ${votes}.`,
-        ...voters.explain(id),
+        ...timing.explainVoters(node),
         `${later}, it had not asked ${enumerated(left)}. A candidate asks all voters (Figure 2).`,
       ],
     }));
   }
 
-  private isOwn({ term, preVote }: RaftMessageView): boolean {
-    return term === this.term && (preVote === true) === this.isPreVote;
+  private isOwn({ term, type }: RaftMessage): boolean {
+    return term === this.term && type.startsWith('PreVote') === this.isPreVote;
   }
 }

@@ -1,7 +1,10 @@
+import { configurationAt, membersOf } from '../../../../../spec/raft/configurations.js';
+import { isVoter } from '../../../../../spec/raft/quorums.js';
+import { everyone } from '../../../../../spec/raft/snapshots.js';
+import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
-import type { RaftNode } from '../node.js';
 import type { RandomTimeoutChecker } from './random-timeouts.js';
-import { LONG_AGO, NEVER, type TimerContext } from './timing.js';
+import { LONG_AGO, NEVER, type RaftNode, type TimerContext } from './timing.js';
 
 /** What starts an election timeout (Figure 2, "Rules for Servers"). */
 type Cause = 'started' | 'heard from its leader' | 'granted its vote' | 'campaigned';
@@ -52,7 +55,7 @@ export class ElectionTimerChecker {
   /** Checks NoEarlyElection. Called when the node campaigns on its own initiative. */
   expire(timeUs: Micros): void {
     const { timing, startedUs: fromUs, cause } = this;
-    const { id } = this.node;
+    const id = timing.ids[this.node.self] as NodeId;
     const tookUs = timeUs - fromUs;
     this.expiries++;
     if (this.isFresh) for (const each of this.samples) each.expired({ node: id, fromUs, tookUs });
@@ -75,7 +78,7 @@ export class ElectionTimerChecker {
    */
   overdue(timeUs: Micros): void {
     const { timing, dueUs } = this;
-    const { id } = this.node;
+    const id = timing.ids[this.node.self] as NodeId;
     const longestUs = 2 * timing.electionUs;
     const fromUs = dueUs - longestUs;
     const did = fromUs === this.startedUs ? this.cause : 'restarted its election timer';
@@ -97,8 +100,9 @@ export class ElectionTimerChecker {
  * Whether the node must campaign when its timeout expires. A voter must. So must a node whose removal is not committed
  * yet, because the others may need its log (thesis §4.2.2).
  */
-function mustCampaign(node: RaftNode): boolean {
-  const { id, voters, last, joinedIndex, commitIndex } = node;
-  if (last.index < joinedIndex) return false;
-  return voters.includes(id) || (!voters.isMember(id) && node.cellAt(commitIndex)?.voters.includes(id) === true);
+function mustCampaign({ self, state }: RaftNode): boolean {
+  const { log, joinedIndex = 0, commitIndex, startedWith = everyone(state) } = state;
+  if (log.length < joinedIndex) return false;
+  if (membersOf(state).includes(self)) return isVoter(state, self);
+  return isVoter({ ...state, next: undefined, ...(configurationAt(log, commitIndex) ?? startedWith) }, self);
 }

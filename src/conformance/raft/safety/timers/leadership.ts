@@ -1,10 +1,11 @@
+import { latestChange, membersOf } from '../../../../../spec/raft/configurations.js';
+import type { Envelope, Stamp } from '../../../../../spec/raft/messages.js';
+import { isQuorumOf, isVoter } from '../../../../../spec/raft/quorums.js';
+import { committedInTerm, type Server, sameConfiguration } from '../../../../../spec/raft/server.js';
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
-import type { RaftMessageView } from '../../message.js';
-import type { Voters } from '../../voters.js';
-import type { RaftNode } from '../node.js';
-import { LONG_AGO, type MistimedStep, NEVER, type TimerContext } from './timing.js';
+import { LONG_AGO, type MistimedStep, NEVER, type RaftNode, type TimerContext } from './timing.js';
 
 /** A member of the leader's configuration. */
 interface Follower {
@@ -15,7 +16,7 @@ interface Follower {
   /** When the follower last answered. Initially, when the leader became its leader. */
   heardUs: Micros;
   /**
-   * `sentAtUs` of the first message to this follower. An answer to an earlier message belongs to a previous leadership
+   * `sentAt` of the first message to this follower. An answer to an earlier message belongs to a previous leadership
    * or membership.
    */
   firstStamp: number | undefined;
@@ -27,7 +28,8 @@ interface Follower {
 export class LeaderTimers {
   /** The earliest deadline: nothing is due before this time. */
   dueUs: Micros = LONG_AGO;
-  private voters: Voters;
+  /** The leader's state when its configuration last changed. */
+  private voters: Server;
   private configuredUs: Micros;
   private followers: (Follower | undefined)[] = [];
   private tickUs: Micros;
@@ -45,7 +47,7 @@ export class LeaderTimers {
     readonly term: number,
     electedUs: Micros,
   ) {
-    this.voters = node.voters;
+    this.voters = node.state;
     this.configuredUs = electedUs;
     this.tickUs = electedUs;
     // Allow only half an interval for the first heartbeat, so that a leader cannot wait for its timer. Figure 2: "Upon
@@ -58,16 +60,15 @@ export class LeaderTimers {
    * committed entries, or has ended a transfer.
    */
   logChanged(timeUs: Micros): void {
-    const { node } = this;
-    if (node.voters !== this.voters) {
-      this.voters = node.voters;
+    const { state } = this.node;
+    if (!sameConfiguration(state, this.voters)) {
+      this.voters = state;
       this.configuredUs = timeUs;
       this.mayLeaveJointUs = NEVER;
       this.followMembers(timeUs, 2 * this.timing.heartbeatUs);
     }
-    if (!this.voters.mustBeLeft || this.mayLeaveJointUs !== NEVER || this.transferUs !== NEVER) return;
-    const committed = node.cellAt(node.commitIndex);
-    if (committed?.term !== this.term || committed.voters !== this.voters) return;
+    if (!this.timing.mustBeLeft(state) || this.mayLeaveJointUs !== NEVER || this.transferUs !== NEVER) return;
+    if (!committedInTerm(state) || latestChange(state.log, state.commitIndex + 1, state.log.length) > 0) return;
     this.mayLeaveJointUs = timeUs;
     this.dueUs = LONG_AGO;
   }
@@ -75,7 +76,9 @@ export class LeaderTimers {
   private followMembers(timeUs: Micros, firstWithinUs: Micros): void {
     const fresh = { sentUs: timeUs, dueUs: timeUs + firstWithinUs, heardUs: timeUs, firstStamp: undefined };
     this.followers = this.timing.ids.map((id, nodeIndex) =>
-      id !== this.node.id && this.voters.isMember(id) ? (this.followers[nodeIndex] ?? { id, ...fresh }) : undefined,
+      nodeIndex !== this.node.self && membersOf(this.voters).includes(nodeIndex)
+        ? (this.followers[nodeIndex] ?? { id, ...fresh })
+        : undefined,
     );
     this.dueUs = LONG_AGO;
   }
@@ -84,17 +87,17 @@ export class LeaderTimers {
    * Records a message to a follower. The next one is due within two heartbeat intervals, because a leader may skip the
    * heartbeat after an interval in which it has sent something.
    */
-  sends(nodeIndex: number, message: RaftMessageView, timeUs: Micros): void {
-    const follower = this.followers[nodeIndex];
+  sends({ to, sentAt = 0 }: Envelope & Stamp, timeUs: Micros): void {
+    const follower = this.followers[to];
     if (follower === undefined) return;
     follower.sentUs = timeUs;
     follower.dueUs = timeUs + 2 * this.timing.heartbeatUs;
-    follower.firstStamp ??= stampOf(message);
+    follower.firstStamp ??= sentAt;
   }
 
-  hears(nodeIndex: number, response: RaftMessageView, timeUs: Micros): void {
-    const follower = this.followers[nodeIndex];
-    if (follower !== undefined && stampOf(response) >= (follower.firstStamp ?? 0)) follower.heardUs = timeUs;
+  hears({ from, sentAt = 0 }: Envelope & Stamp, timeUs: Micros): void {
+    const follower = this.followers[from];
+    if (follower !== undefined && sentAt >= (follower.firstStamp ?? 0)) follower.heardUs = timeUs;
   }
 
   /**
@@ -120,13 +123,13 @@ export class LeaderTimers {
   stepsDown(timeUs: Micros): void {
     const { electionUs } = this.timing;
     const heardUs = Math.min(timeUs, this.majorityHeardUs());
-    if (timeUs - heardUs >= electionUs || !this.voters.includes(this.node.id)) return;
+    if (timeUs - heardUs >= electionUs || !isVoter(this.voters, this.node.self)) return;
     this.suspect(heardUs, timeUs, (id) => ({
       rule: 'NoEarlyStepDown',
       title: `${id} gave up the leadership of term ${this.term}, although a majority had answered it within ${formatDuration(timeUs - heardUs)}`,
       story: [
         `From ${showTime(heardUs)} on, ${id} heard from a majority of the voters.`,
-        ...this.voters.explain(id),
+        ...this.timing.explainVoters(this.node),
         `${showTime(timeUs)}: it stepped down. It may do so only after ${formatDuration(electionUs)} without a majority (thesis §6.2).`,
       ],
     }));
@@ -175,7 +178,7 @@ export class LeaderTimers {
           title: `${id}, the leader of term ${this.term}, had sent ${follower.id} nothing for ${formatDuration(dueUs - sentUs)}`,
           story: [
             `${showTime(sentUs)}: ${id} ${isFirst ? 'became the leader of' : 'sent its last message to'} ${follower.id}.`,
-            ...this.voters.explain(id),
+            ...this.timing.explainVoters(this.node),
             `${showTime(dueUs)}: the leader had sent that follower nothing since. A leader sends each member a message at once, and then every ${formatDuration(heartbeatUs)} (§5.2).`,
           ],
         }));
@@ -202,7 +205,7 @@ export class LeaderTimers {
       title: `${id} still led term ${this.term}, although no majority had answered it for ${formatDuration(dueUs - heardUs)}`,
       story: [
         `From ${showTime(heardUs)} on, ${id} got no answer from ${enumerated(silent)}, so it had no majority.`,
-        ...this.voters.explain(id),
+        ...this.timing.explainVoters(this.node),
         `${showTime(dueUs)}: it had not stepped down. It must step down after ${formatDuration(electionUs)}, because nodes that hear from it vote for no other candidate (thesis §6.2).`,
       ],
     }));
@@ -227,7 +230,7 @@ export class LeaderTimers {
       rule: 'JointConsensusEnds',
       title: `${id} stayed in a joint configuration that it had committed`,
       story: [
-        `${showTime(fromUs)}: ${id} had committed an entry of its term ${this.term}, and the configuration with ${this.voters.describe()}.`,
+        `${showTime(fromUs)}: ${id} had committed an entry of its term ${this.term}, and the configuration with ${this.timing.describeVoters(this.voters)}.`,
         `${showTime(dueUs)}: it had not appended the new configuration. The current leader must complete the membership change (thesis §4.3).`,
       ],
     }));
@@ -247,20 +250,16 @@ export class LeaderTimers {
 
   /** The latest time such that a majority has answered since then. {@link NEVER} if the leader alone is a majority. */
   private majorityHeardUs(): Micros {
-    const times = this.timing.ids.map((id, nodeIndex) =>
-      id === this.node.id ? NEVER : (this.followers[nodeIndex]?.heardUs ?? LONG_AGO),
+    const times = this.timing.ids.map((_, nodeIndex) =>
+      nodeIndex === this.node.self ? NEVER : (this.followers[nodeIndex]?.heardUs ?? LONG_AGO),
     );
     const isMajority = (sinceUs: Micros) =>
-      this.voters.lacking((nodeIndex) => (times[nodeIndex] ?? LONG_AGO) >= sinceUs) <= 0;
+      isQuorumOf(this.voters, (nodeIndex) => (times[nodeIndex] ?? LONG_AGO) >= sinceUs);
     return Math.max(...times.filter(isMajority));
   }
 
   private suspect(fromUs: Micros, toUs: Micros, describe: (id: NodeId) => Omit<MistimedStep, 'atUs'>): void {
-    const { id } = this.node;
+    const id = this.timing.ids[this.node.self] as NodeId;
     this.timing.suspect({ nodes: [id], fromUs, toUs }, () => ({ atUs: toUs, ...describe(id) }));
   }
-}
-
-function stampOf({ sentAtUs }: RaftMessageView): number {
-  return typeof sentAtUs === 'number' ? sentAtUs : 0;
 }

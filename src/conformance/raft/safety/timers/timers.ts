@@ -1,16 +1,15 @@
-import type { FaultEvent } from '../../../../core/history/events.js';
+import type { RaftMessage } from '../../../../../spec/raft/messages.js';
 import type { BuiltInStep } from '../../../../core/history/trace.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Micros } from '../../../../core/kernel/units.js';
 import { TimingFindings } from '../../../timing-findings.js';
-import type { RaftReader } from '../../reader.js';
-import type { ClusterFacts } from '../cluster.js';
-import type { RaftNode } from '../node.js';
+import { describeVoters, explainVoters } from '../configurations.js';
+import type { RaftFindings } from '../rules.js';
 import { CandidateTimers } from './campaign.js';
 import { ElectionTimerChecker } from './election-timer.js';
 import { LeaderTimers } from './leadership.js';
 import { RandomTimeoutChecker } from './random-timeouts.js';
-import { LONG_AGO, type MistimedStep, type Timeouts, type TimerContext } from './timing.js';
+import { LONG_AGO, type MistimedStep, type RaftNode, type Timeouts, type TimerContext } from './timing.js';
 import { VoterTimer } from './voter.js';
 
 /**
@@ -19,32 +18,51 @@ import { VoterTimer } from './voter.js';
  */
 export class TimerChecker {
   readonly findings = new TimingFindings<MistimedStep & { readonly nodes: readonly NodeId[] }>();
-  readonly nodes: readonly NodeTimers[];
+  private readonly nodes: NodeTimers[] = [];
+  private readonly timing: TimerContext;
+  private readonly ofAll: RandomTimeoutChecker;
+  /** Whether the leader's latest joint configuration is one that it leaves only when told to. */
+  private isHeld = false;
 
   constructor(
-    private readonly cluster: ClusterFacts,
+    private readonly safety: RaftFindings,
     timeouts: Timeouts,
+    sticksToLeader: boolean,
   ) {
-    const timing: TimerContext = {
+    const { ids } = safety;
+    this.timing = {
       ...timeouts,
-      ids: cluster.members.map(({ id }) => id),
-      sticksToLeader: cluster.mayIgnoreCandidates,
+      ids,
+      sticksToLeader,
+      describeVoters: (server) => describeVoters(ids, server),
+      explainVoters: ({ self, state }) => explainVoters(ids, self, state),
+      mustBeLeft: ({ next }) => next !== undefined && !this.isHeld,
       suspect: (span, describe) => this.findings.add(span, () => ({ ...describe(), nodes: span.nodes })),
     };
-    const ofAll = new RandomTimeoutChecker(timing);
-    this.nodes = cluster.members.map((node) => new NodeTimers(timing, node, ofAll));
+    this.ofAll = new RandomTimeoutChecker(this.timing);
   }
 
-  afterFault(event: FaultEvent): void {
-    this.findings.afterFault(event);
+  beforeEvent(node: RaftNode): void {
+    this.nodes[node.self] ??= new NodeTimers(this.timing, node, this.ofAll);
+    this.nodes[node.self]?.beforeStep();
   }
 
-  /** Reports the violations, and returns the facts. */
-  conclude(): Record<string, number> {
-    const { cluster, findings, nodes } = this;
-    cluster.violations.step = undefined;
+  /** Called after the node has appended or committed entries. */
+  logChanged({ self, state }: RaftNode, event: BuiltInStep): void {
+    if (event.name === 'Append' && state.next !== undefined && state.state === 'Leader')
+      for (const { configuration } of event.entries) if (configuration) this.isHeld = configuration.held === true;
+    this.nodes[self]?.logChanged();
+  }
+
+  finish(): void {
+    const { safety, findings } = this;
+    const nodes = Object.values(this.nodes);
     for (const lapse of findings.take(Math.max(...nodes.map(({ lastUs }) => lastUs))))
-      cluster.report(lapse.rule, lapse.title, lapse.nodes, lapse.story, lapse.atUs);
+      safety.report({ ...lapse, nodes: lapse.nodes.map((id) => safety.ids.indexOf(id)), timeUs: lapse.atUs });
+  }
+
+  facts(): Record<string, number> {
+    const { findings, nodes } = this;
     return {
       electionTimeouts: nodes.reduce((sum, { election }) => sum + election.expiries, 0),
       ...(findings.excused > 0 && { timersExcusedByFaults: findings.excused }),
@@ -72,17 +90,16 @@ class NodeTimers {
   }
 
   /** Handles one step. Must be called before the step is applied to the node's state. */
-  beforeStep(event: BuiltInStep, reader: RaftReader): void {
-    const { name, timeUs } = reader;
+  beforeStep(): void {
+    const { name, timeUs, message, event } = this.node.current;
     const isSpontaneous = timeUs > this.lastUs;
     this.lastUs = timeUs;
     if (isSpontaneous && name !== 'InitState') this.timePassed(timeUs);
-    if (name === 'Send') this.sends(reader, isSpontaneous);
-    else if (name === 'Receive') this.receives(reader);
-    else this.takes(event, timeUs);
+    if (message === undefined) this.takes(event as BuiltInStep, timeUs);
+    else if (name === 'Send') this.sends(message, timeUs, isSpontaneous);
+    else this.receives(message, timeUs);
   }
 
-  /** Called after the node has appended or committed entries. */
   logChanged(): void {
     this.leadership?.logChanged(this.lastUs);
   }
@@ -122,7 +139,7 @@ class NodeTimers {
         break;
       }
       case 'Vote':
-        if (event.candidate === node.id) break;
+        if (event.candidate === timing.ids[node.self]) break;
         voter.settle();
         election.restart('granted its vote', timeUs);
         break;
@@ -150,47 +167,51 @@ class NodeTimers {
     this.campaign = undefined;
   }
 
-  private sends({ type, peer, message, timeUs }: RaftReader, isSpontaneous: boolean): void {
-    switch (type) {
-      case 'AppendEntries':
-      case 'InstallSnapshot':
+  private sends(message: RaftMessage, timeUs: Micros, isSpontaneous: boolean): void {
+    switch (message.type) {
+      case 'AppendEntriesRequest':
+      case 'InstallSnapshotRequest':
         if (isSpontaneous) this.leadership?.ticks(timeUs);
-        this.leadership?.sends(peer, message, timeUs);
+        this.leadership?.sends(message, timeUs);
         break;
-      case 'RequestVote':
-        this.campaign?.asks(peer, message, timeUs);
+      case 'RequestVoteRequest':
+      case 'PreVoteRequest':
+        this.campaign?.asks(message, timeUs);
+        break;
+      case 'PreVoteResponse':
+        if (message.voteGranted) this.voter.grantsPreVote(this.timing.ids[message.to] as NodeId, timeUs);
         break;
       case 'RequestVoteResponse':
-        if (message.granted !== true) break;
-        if (message.preVote === true) this.voter.grantsPreVote(this.timing.ids[peer] ?? '', timeUs);
         // Allow the election timer to restart here: the node may be granting the same vote again, which records no
         // `Vote` event.
-        else if (this.leadership === undefined) this.election.mayRestart(timeUs);
+        if (message.voteGranted && this.leadership === undefined) this.election.mayRestart(timeUs);
         break;
     }
   }
 
-  private receives({ type, term, peer, message, timeUs }: RaftReader): void {
-    const { node } = this;
-    switch (type) {
-      case 'AppendEntries':
-      case 'InstallSnapshot':
+  private receives(message: RaftMessage, timeUs: Micros): void {
+    const term = this.node.shown('currentTerm');
+    switch (message.type) {
+      case 'AppendEntriesRequest':
+      case 'InstallSnapshotRequest':
       case 'TimeoutNow':
-        if (term < node.term || (term === node.term && node.leading)) break;
+        if (message.term < term || (message.term === term && this.leadership !== undefined)) break;
         this.follows(timeUs);
         this.voter.heardFromLeader(timeUs);
         this.election.restart('heard from its leader', timeUs);
-        if (type === 'TimeoutNow') this.toldToCampaignUs = timeUs;
+        if (message.type === 'TimeoutNow') this.toldToCampaignUs = timeUs;
         break;
       case 'AppendEntriesResponse':
       case 'InstallSnapshotResponse':
-        if (term === node.term) this.leadership?.hears(peer, message, timeUs);
+        if (message.term === term) this.leadership?.hears(message, timeUs);
         break;
-      case 'RequestVote':
-        this.voter.isAsked(this.timing.ids[peer] ?? '', term, message, timeUs);
+      case 'RequestVoteRequest':
+      case 'PreVoteRequest':
+        this.voter.isAsked(message, timeUs);
         break;
       case 'RequestVoteResponse':
-        this.campaign?.hears(peer, message, timeUs);
+      case 'PreVoteResponse':
+        if (message.voteGranted) this.campaign?.hearsGrant(message, timeUs);
         break;
     }
   }

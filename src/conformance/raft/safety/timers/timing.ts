@@ -1,7 +1,12 @@
+import type { RaftMessage } from '../../../../../spec/raft/messages.js';
+import type { Server } from '../../../../../spec/raft/server.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Micros } from '../../../../core/kernel/units.js';
+import type { WatchedNode } from '../../../engine/engine-options.js';
 import type { MeasuredSpan } from '../../../timing-findings.js';
 import type { RaftRule } from '../rules.js';
+
+export type RaftNode = WatchedNode<Server, RaftMessage>;
 
 /** The timeouts that all nodes have. */
 export interface Timeouts {
@@ -24,6 +29,12 @@ export interface TimerContext extends Timeouts {
   readonly ids: readonly NodeId[];
   /** Whether leaders step down without a majority, and voters ignore candidates while they hear a leader. */
   readonly sticksToLeader: boolean;
+  /** Describes a server's configuration: "the voters n1, n2, and the learner n3". */
+  describeVoters(server: Server): string;
+  /** For a story: which nodes vote, and why. Empty if all nodes vote, which is what readers assume. */
+  explainVoters(node: RaftNode): string[];
+  /** Whether a server's configuration is a joint one that the leader must replace once it is committed. */
+  mustBeLeft(server: Server): boolean;
   /** Reports a lapse, unless a fault disturbed the nodes' clocks within the span. */
   suspect(span: MeasuredSpan, describe: () => MistimedStep): void;
 }

@@ -1,8 +1,9 @@
+import { UP_TO_DATE } from '../../../../../spec/raft/guards.js';
+import type { RequestVoteRequest } from '../../../../../spec/raft/messages.js';
+import type { PreVoteRequest } from '../../../../../spec/raft/pre-vote.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
-import { isUpToDate, type RaftMessageView } from '../../message.js';
-import type { RaftNode } from '../node.js';
-import { LONG_AGO, NEVER, type TimerContext } from './timing.js';
+import { LONG_AGO, NEVER, type RaftNode, type TimerContext } from './timing.js';
 
 interface Request {
   readonly from: NodeId;
@@ -44,19 +45,20 @@ export class VoterTimer {
     this.mayHaveHeardUs = timeUs;
   }
 
-  isAsked(from: NodeId, term: number, message: RaftMessageView, timeUs: Micros): void {
-    const { node, timing } = this;
-    const { lastLogIndex, lastLogTerm } = message;
-    const what = message.preVote === true ? 'pre-vote' : 'vote';
-    const isLed = timing.sticksToLeader && (node.leading || timeUs - this.heardUs < timing.electionUs);
-    const heardUs = node.leading ? timeUs : this.heardUs;
+  isAsked(request: RequestVoteRequest | PreVoteRequest, timeUs: Micros): void {
+    const { timing } = this;
+    const { state, self } = this.node;
+    const { currentTerm, votedFor, log, joinedIndex = 0 } = state;
+    const { term } = request;
+    const from = timing.ids[request.from] as NodeId;
+    const what = request.type === 'PreVoteRequest' ? 'pre-vote' : 'vote';
+    const isLeader = state.state === 'Leader';
+    const isLed = timing.sticksToLeader && (isLeader || timeUs - this.heardUs < timing.electionUs);
+    const heardUs = isLeader ? timeUs : this.heardUs;
     this.forbidden = isLed && what === 'pre-vote' ? { from, what, term, timeUs, sinceUs: heardUs } : undefined;
-    if (node.leading || timeUs - this.mayHaveHeardUs < timing.electionUs) return;
-    if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
-    const { last } = node;
-    const isFree = term > node.term || (what === 'vote' && term === node.term && node.votedFor === null);
-    if (!isFree || last.index < node.joinedIndex || !isUpToDate(lastLogTerm, lastLogIndex, last.term, last.index))
-      return;
+    if (isLeader || timeUs - this.mayHaveHeardUs < timing.electionUs) return;
+    const isFree = term > currentTerm || (what === 'vote' && term === currentTerm && votedFor === null);
+    if (!isFree || log.length < joinedIndex || !UP_TO_DATE.holds(state, request, self)) return;
     this.owed = { from, what, term, timeUs, sinceUs: this.mayHaveHeardUs };
     this.dueUs = timeUs;
   }
@@ -73,7 +75,8 @@ export class VoterTimer {
    */
   grantsPreVote(to: NodeId, timeUs: Micros): void {
     const { forbidden, timing } = this;
-    const { id, leading } = this.node;
+    const id = timing.ids[this.node.self] as NodeId;
+    const leading = this.node.state.state === 'Leader';
     this.settle();
     if (forbidden?.from !== to || forbidden.timeUs !== timeUs) return;
     const { sinceUs: fromUs, term } = forbidden;
@@ -92,7 +95,7 @@ export class VoterTimer {
   /** Checks StickinessEnds. Called when the node takes a step after {@link dueUs}. */
   overdue(): void {
     const { owed, timing } = this;
-    const { id } = this.node;
+    const id = timing.ids[this.node.self] as NodeId;
     this.settle();
     if (owed === undefined) return;
     const { from, what, term, timeUs, sinceUs: fromUs } = owed;

@@ -1,13 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftMessage } from '../../../../../spec/raft/messages.js';
 import { describeStep } from '../../../../../src/conformance/raft/describe-step.js';
-import {
-  acknowledgedIndex,
-  asMessageView,
-  grantsPreVote,
-  grantsVote,
-  isUpToDate,
-} from '../../../../../src/conformance/raft/message.js';
 import { digestOf, readMessage, TraceToSpec } from '../../../../../src/conformance/raft/traced-messages.js';
 import { sizeOfData } from '../../../../../src/core/history/data-size.js';
 import { accepts, answersVote, asksVote, E1, entriesAfter, installed, rejects, snapshot } from '../judge-steps.js';
@@ -45,7 +38,6 @@ describe('a message of a trace', () => {
   it('is not a Raft message if it has another type or is not an object', () => {
     for (const content of [{ type: 'Gossip', term: 1 }, 'AppendEntries', 7, null, undefined]) {
       expect(readMessage(content)).toBeUndefined();
-      expect(asMessageView(content)).toEqual(typeof content === 'object' && content !== null ? content : {});
     }
   });
 
@@ -118,42 +110,5 @@ describe('the digest of a message', () => {
       [one, other, other],
     ];
     expect(new Set(lists.map((entries) => digest(entriesAfter(3, 7, 2, entries)))).size).toBe(lists.length);
-  });
-});
-
-describe('what a message shows', () => {
-  it('an accepted AppendEntries and an installed snapshot acknowledge the log up to an index', () => {
-    expect(acknowledgedIndex(accepts(1, 2))).toBe(2);
-    expect(acknowledgedIndex(installed(1, 2))).toBe(2);
-  });
-
-  it.each([
-    ['a refusal', { ...rejects(1, 2, 1, 2), matchIndex: 2 }],
-    ['an acceptance without an index', { ...accepts(1, 2), matchIndex: undefined }],
-    ['a piece of a snapshot', installed(1, 2, 5, false)],
-    ['an installed snapshot without an index', { ...installed(1, 2), lastIncludedIndex: undefined }],
-    ['entries', { ...entriesAfter(1, 2, 1, []), success: true, matchIndex: 2 }],
-    ['a snapshot from a leader', { ...snapshot(1, 2, 1), installed: true }],
-  ])('no log index is acknowledged by %s', (_, message) => {
-    expect(acknowledgedIndex(message)).toBe(0);
-  });
-
-  it('a granted vote is distinguished from a granted pre-vote', () => {
-    const told = (message: object) => [grantsVote(message), grantsPreVote(message)];
-    expect(told(answersVote(1, true))).toEqual([true, false]);
-    expect(told(answersVote(1, true, true))).toEqual([false, true]);
-    expect(told(answersVote(1, false))).toEqual([false, false]);
-    expect(told(answersVote(1, false, true))).toEqual([false, false]);
-    // An implementation without pre-votes lacks the field.
-    expect(told({ ...answersVote(1, true), preVote: undefined })).toEqual([true, false]);
-    expect(told({ ...asksVote(1, 2, 1), granted: true })).toEqual([false, false]);
-    expect(told({ ...asksVote(1, 2, 1, true), granted: true })).toEqual([false, false]);
-  });
-
-  it('the last terms decide which log is more up-to-date, and the lengths only if the terms are equal (§5.4.1)', () => {
-    expect(isUpToDate(2, 1, 1, 5)).toBe(true);
-    expect(isUpToDate(1, 5, 2, 1)).toBe(false);
-    expect(isUpToDate(2, 3, 2, 3)).toBe(true);
-    expect(isUpToDate(2, 2, 2, 3)).toBe(false);
   });
 });

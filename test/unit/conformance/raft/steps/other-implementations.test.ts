@@ -83,7 +83,7 @@ describe('a correct cluster', () => {
     const ofNode = (id: string) => LEGAL.filter(([node]) => node === id);
     const lines = [...ofNode('n1'), ...ofNode('n3'), ...ofNode('n2').slice(0, -6)];
     const [, steps] = await resultsOf(eventsOf(lines, 1000));
-    expect(steps).toMatchObject({ verdict: 'valid', facts: { skippedCuts: 1 } });
+    expect(steps).toMatchObject({ verdict: 'valid', facts: { skippedCuts: 3 } });
   });
 
   it('may serve reads by lease without times in its messages', () => {

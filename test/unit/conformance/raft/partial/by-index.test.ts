@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LogIndexMap } from '../../../../../src/conformance/raft/safety/by-index.js';
+import { LogIndexMap } from '../../../../../src/conformance/raft/partial/by-index.js';
 
 describe('LogIndexMap', () => {
   const letters = () => {

@@ -1,2 +1,0 @@
-export { pbftStepsChecker } from './pbft-steps.js';
-export { pbftSafety } from './safety/pbft-safety.js';
