@@ -5,7 +5,6 @@ import type { Pool } from '../../../../../src/campaign/runs/pool/run-pool.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { mergeShards } from '../../../../../src/campaign/strategies/merge-shards.js';
 import { describeEstimate } from '../../../../../src/cli/output/describe-estimate.js';
-import type { CampaignRecord } from '../../../../../src/results/store/campaign-record.js';
 import { episodeNumbers, episodeOf } from '../../../../../src/results/store/run-record.js';
 import { describeUnplayedScenarios } from '../../../../../src/results/words/describe-unplayed-scenarios.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -13,6 +12,8 @@ import { episodeReserveMs } from '../../../../../src/run/context/episode-stop-ru
 import { STANDARD_SCENARIOS } from '../../../../../src/scenarios/standard.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
+import { readAsFormat1 } from '../../../results/report/sample-campaign.js';
+import { campaignWith } from '../../../results/verdict/sample-runs.js';
 
 const catalogue = await loadCatalogue('.');
 const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
@@ -204,7 +205,13 @@ describe('the line about standard scenarios that never ran', () => {
     [300, undefined],
   ])('says what the record of an older version with %d runs tells', (runs, line) => {
     const classics = { unplayed: ['held threads', 'late messages', 'failed writes'], impossible: ['held threads'] };
-    const record = { finished: true, tally: [{ runs }], search: {}, hunt: { classics } } as CampaignRecord;
+    const record = readAsFormat1(
+      campaignWith({
+        tally: [{ verdict: 'valid', role: 'drawn', runs }],
+        search: { systemOptions: {}, operations: 0, faults: 0 },
+        hunt: { classics, lastRun: runs, reached: [], leads: [] },
+      }),
+    );
     expect(describeUnplayedScenarios(record)).toBe(line);
   });
 });
