@@ -1,5 +1,7 @@
 import { type CheckResult, markedIn, type Verdict } from '../core/contracts/checker.js';
+import { partialTraceProperties } from '../core/contracts/judged-properties.js';
 import type { MemberChanges } from '../core/contracts/member-changes.js';
+import { TRUNCATED_LOGS_FACT } from '../core/contracts/raft-properties.js';
 import type { DataFile, LogStep, LogSteps } from '../core/contracts/server-logs.js';
 import { type ServerLog, savedDataFile } from '../core/contracts/server-logs.js';
 import type { System } from '../core/contracts/system.js';
@@ -14,9 +16,6 @@ import { raftTraceSpecification } from './raft/trace-specification.js';
 
 /** The name of the check in a run's record. */
 export const SERVER_LOGS_CHECK = 'server-logs';
-
-/** The key of the fact that lists the nodes whose logs lack their beginning. */
-export const TRUNCATED_LOGS_FACT = 'logs without their beginning';
 
 interface LogCheck {
   readonly system: System;
@@ -71,7 +70,8 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   const facts = { ...sumOf(results), ...(cutOff.length > 0 && { [TRUNCATED_LOGS_FACT]: cutOff.join(', ') }) };
   const missing = cutOff.length > 0 ? ` The beginning of the log is missing on ${cutOff.join(', ')}.` : '';
   const anomalies = decisive.flatMap((result) => result.anomalies);
-  const common = { checker: SERVER_LOGS_CHECK, anomalies, ...markedIn(results) };
+  const properties = partialTraceProperties(facts, 'logs');
+  const common = { checker: SERVER_LOGS_CHECK, anomalies, properties, ...markedIn(results) };
   if (verdict === 'invalid') {
     const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
     const summary = `The servers' logs show a violation of Raft (${rules}): ${anomalies[0]?.title}.${missing}`;

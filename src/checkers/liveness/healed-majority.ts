@@ -1,4 +1,6 @@
 import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
+import { claim } from '../../core/contracts/property.js';
+import { DETAILS } from '../../core/contracts/property-catalogue.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { isAside } from '../../core/history/events.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
@@ -137,7 +139,9 @@ export class HealedMajorityChecker implements ProgressRule {
 
   conclude(): CheckResult {
     const { name: checker, anomalies, converged } = this;
-    const base = { checker, facts: { ...converged }, anomalies };
+    const ifNone = 'no majority was healed before the other nodes';
+    const properties = [claim(DETAILS.majority, converged.majorities, 'recovery', ifNone)];
+    const base = { checker, facts: { ...converged }, anomalies, properties };
     if (anomalies.length > 0) return resultOfFindings(base, this.health, 'The nodes stopped making progress');
     if (converged.majorities + converged.clusters === 0)
       return notJudged(checker, 'no quorum stayed undisturbed for long enough after a heal', base.facts);

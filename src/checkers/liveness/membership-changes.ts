@@ -1,4 +1,6 @@
 import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
+import { claim } from '../../core/contracts/property.js';
+import { DETAILS } from '../../core/contracts/property-catalogue.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -108,7 +110,8 @@ export class MembershipChecker implements ProgressRule {
   conclude(): CheckResult {
     const { name: checker, finished, unfinished } = this;
     const anomalies = this.stuck.map(({ anomaly }) => anomaly);
-    const base = { checker, anomalies, facts: { changes: finished + unfinished, unfinished } };
+    const facts = { changes: finished + unfinished, unfinished };
+    const base = { checker, anomalies, facts, properties: [claim(DETAILS.membership, facts.changes, 'change')] };
     const [first] = anomalies;
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     const done = `The cluster carried out ${count(finished, 'change')} of its membership.`;

@@ -24,7 +24,7 @@ export function isConfirmed(anomaly: Anomaly, health: HealthTracker): boolean {
  * @param symptom what the check saw: "The nodes stopped making progress"
  */
 export function resultOfFindings(
-  found: Pick<CheckResult, 'checker' | 'facts' | 'anomalies'>,
+  found: Pick<CheckResult, 'checker' | 'facts' | 'anomalies' | 'properties'>,
   health: HealthTracker,
   symptom: string,
 ): CheckResult {

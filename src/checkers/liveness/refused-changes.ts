@@ -79,6 +79,7 @@ export class RefusedMemberChanges {
       summary: `${all[0]?.title}.`,
       anomalies: all,
       facts: own?.facts ?? {},
+      ...(own?.properties && { properties: own.properties }),
     };
     return own ? checks.with(checks.indexOf(own), result) : [...checks, result];
   }

@@ -1,5 +1,8 @@
 import { type Anomaly, type CheckResult, notChecked } from '../../core/contracts/checker.js';
+import { NEEDS_LONG_FAULT } from '../../core/contracts/judged-properties.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
+import { claim } from '../../core/contracts/property.js';
+import { OF_CLUSTER } from '../../core/contracts/property-catalogue.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { isAside } from '../../core/history/events.js';
@@ -310,7 +313,8 @@ class SteadyServiceChecker implements ProgressRule {
       ...this.elections?.facts(),
       ...(this.machine && { stalls: this.stallsUs.length }),
     };
-    const base = { checker: this.name, facts, anomalies };
+    const properties = [claim(OF_CLUSTER.service, underFaultsUs > 0 ? 1 : 0, 'run', NEEDS_LONG_FAULT)];
+    const base = { checker: this.name, facts, anomalies, properties };
     if (anomalies.length > 0) return resultOfFindings(base, this.health, 'Service to clients was disrupted');
     const { length } = this.stallsUs;
     const ofTcp =

@@ -1,5 +1,7 @@
 import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
+import { claim } from '../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../core/contracts/property-catalogue.js';
 import { runsDuringFaults, TEST_COMMAND_F, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../../core/history/assertions.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
@@ -66,7 +68,9 @@ export function exitCodeChecker(): Checker {
       const mark = markOf(end, broken);
       return mark ? { ...anomaly, ...mark } : [];
     });
-    const result = { checker: TEST_COMMANDS_NAME, anomalies, ...dedupeMarked([...explained, ...marked]), facts };
+    const properties = [claim(OF_CLIENTS.commands, facts.succeeded, 'command')];
+    const findings = { anomalies, ...dedupeMarked([...explained, ...marked]) };
+    const result = { checker: TEST_COMMANDS_NAME, ...findings, facts, properties };
     const [first] = anomalies;
     if (first) return { ...result, verdict: 'invalid', summary: `A test command failed: ${first.title}.` };
     const [stuck] = hung;

@@ -1,4 +1,5 @@
 import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
+import { conformanceOf } from '../../core/contracts/judged-properties.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { type FollowResult, hasSeveralOrders } from './orders.js';
 import { type MismatchExplainer, type PrintedDeadEnd, type PrintedStep, stepInWords } from './stories.js';
@@ -40,7 +41,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
     summary,
     anomalies: [],
     facts: { steps, taken, ...facts },
-    ...(properties.length > 0 && { properties }),
+    properties: [...properties, conformanceOf(taken)],
     ...more,
   });
 

@@ -1,3 +1,5 @@
+import { pluralOf } from '../kernel/count.js';
+
 /** A claim about the system that a check can confirm or refute. Results open with a table of them. */
 export interface Property {
   /** The name that the field uses: "Election Safety". Checks that give the same name share a row. */
@@ -25,11 +27,18 @@ export interface JudgedProperty extends Property {
   readonly brokenBy?: readonly string[] | undefined;
   /** What the check lacked, as a clause: "needs two reads of a key". With evidence, the property was checked in part. */
   readonly lacks?: string | undefined;
+  /** Whether the check's warnings are about other rules, so that they cast no doubt on this property. Default: false. */
+  readonly isBesideWarnings?: boolean | undefined;
 }
 
 /** @param ifNone what is lacking if the count is 0 */
-export function claim(property: Property, count: number, unit: string, ifNone?: string): JudgedProperty {
-  return { ...property, evidence: { count, unit }, lacks: count > 0 ? undefined : ifNone };
+export function claim(
+  property: Property,
+  count: number,
+  unit: string,
+  ifNone = `there were no ${pluralOf(unit)} to check`,
+): JudgedProperty {
+  return { ...property, evidence: { count, unit }, ...(count === 0 && { lacks: ifNone }) };
 }
 
 export function inManual(name: string, section: string, statement: string): Property {

@@ -22,3 +22,10 @@ export const OF_RAFT_MESSAGES = {
   CommitQuorum: inManual('Commit quorum', 'raft-messages', 'An entry is committed only once a majority has stored it.'),
   VoteOnce: inSpec('raft', 'One vote in a term', 'A node votes for at most one candidate in a term.'),
 } as const;
+
+export const NEEDS_STEPS = "needs the nodes' steps (assay docs traces)";
+export const NEEDS_COMMIT = 'no entry was committed';
+export const NEEDS_LEADER_CHANGE = 'the leader never changed; try --nemesis kill:target=leader';
+
+/** The key of the fact that lists the nodes whose logs lack their beginning. */
+export const TRUNCATED_LOGS_FACT = 'logs without their beginning';

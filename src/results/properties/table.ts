@@ -2,6 +2,7 @@
 
 import type { Property } from '../../core/contracts/property.js';
 import { DETAILS, OF_CLIENTS, OF_CLUSTER } from '../../core/contracts/property-catalogue.js';
+import { NEEDS_STEPS } from '../../core/contracts/raft-properties.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
@@ -9,7 +10,6 @@ import { type PropertyCount, type PropertyRow, type PropertyStatus, runsOf } fro
 import { casesLackingFor } from './cases.js';
 import type { JudgedRun } from './claim.js';
 import { countProperties } from './count.js';
-import { NEEDS_STEPS } from './protocol-claims.js';
 
 /** Every table of a cluster has these rows. The text says why, if no run had a check for one. */
 const EXPECTED: readonly (readonly [Property, string])[] = [

@@ -12,6 +12,7 @@ export const judgedPropertySchema = propertySchema.extend({
   evidence: z.object({ count: natural, unit: z.string().min(1) }),
   brokenBy: z.array(z.string()).readonly().optional(),
   lacks: z.string().optional(),
+  isBesideWarnings: z.boolean().optional(),
 });
 
 /** What a run can say of a property. If its checks differ, the earlier outcome counts. */

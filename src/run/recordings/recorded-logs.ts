@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { logFile, SERVER_LOGS_CHECK, TRUNCATED_LOGS_FACT } from '../../conformance/server-logs.js';
+import { logFile, SERVER_LOGS_CHECK } from '../../conformance/server-logs.js';
+import { TRUNCATED_LOGS_FACT } from '../../core/contracts/raft-properties.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ServerLog, savedDataFile } from '../../core/contracts/server-logs.js';
 import type { NodeId } from '../../core/kernel/ids.js';

@@ -1,5 +1,5 @@
 import type { Anomaly, CheckResult, Micros, NodeId } from 'assay/plugin';
-import { count, showTime } from 'assay/plugin';
+import { count, showTime, WELL_FORMED_MESSAGES } from 'assay/plugin';
 
 /** The name of the check in a run's record. */
 const PROTOCOL = 'protocol';
@@ -58,6 +58,7 @@ export class ProtocolViolations {
       anomalies,
       ...(marked && { marked }),
       facts: { lines, malformedLines, malformedAnswers },
+      properties: [{ ...WELL_FORMED_MESSAGES, evidence: { count: lines, unit: 'line' } }],
     };
     const [first] = anomalies;
     if (first) {

@@ -1,4 +1,5 @@
 import { type Anomaly, type CheckResult, type MarkedFinding, markedIn } from '../../core/contracts/checker.js';
+import { messageProperties } from '../../core/contracts/judged-properties.js';
 import type { Unread } from './peer-reader.js';
 
 export interface JudgedMessages extends Pick<CheckResult, 'checker' | 'facts' | 'properties' | 'coverage' | 'suspect'> {
@@ -26,7 +27,8 @@ export function verdictOnMessages(all: JudgedMessages): CheckResult {
   const { protocol, judged, violations, leads, afterLead, excused = [], remarks = [], unread, ...rest } = all;
   const { skipsSome, suspect, ...own } = rest;
   const marked = [...leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' })), ...excused];
-  const base = { ...own, anomalies: violations, ...markedIn([{ marked }]) };
+  const properties = messageProperties(own.properties ?? [], Number(own.facts.judged));
+  const base = { ...own, properties, anomalies: violations, ...markedIn([{ marked }]) };
   const say = (...sentences: string[]): string => [...sentences, ...remarks].join(' ');
   if (violations[0]) {
     const rules = [...new Set(violations.map(({ kind }) => kind))].join(', ');

@@ -29,6 +29,7 @@ export type * from '../../core/contracts/consistency.js';
 export type * from '../../core/contracts/coverage.js';
 export type * from '../../core/contracts/isolation.js';
 export { ISOLATION_LEVELS } from '../../core/contracts/isolation.js';
+export { WELL_FORMED_MESSAGES } from '../../core/contracts/judged-properties.js';
 export { patchOf } from '../../core/contracts/mutant.js';
 export * from '../../core/contracts/nemesis.js';
 export type * from '../../core/contracts/node-words.js';

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
 import { formatDuration, showTime, usFromMs } from '../../../core/kernel/units.js';
@@ -28,7 +30,8 @@ class EndedLeasesChecker extends StepChecker {
       refused > 0
         ? { summary: `No lease came back after it was given up, in ${count(refused, 'attempt')} to renew one.` }
         : ({ summary: 'No client tried to renew a lease that it had given up.', caveat: 'not-judged' } as const);
-    return this.result('Wrong leases', { ended: ends.size, refused }, { verdict: 'valid', ...outcome });
+    const property = claim(OF_CLIENTS.leases, refused, 'late renewal');
+    return this.result('Wrong leases', property, { ended: ends.size, refused }, { verdict: 'valid', ...outcome });
   }
 
   protected begin(): void {}

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { InvokeEvent, Value } from '../../../core/history/events.js';
 import type { PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
@@ -74,7 +76,7 @@ class LeasedLocksChecker extends StepChecker {
     // Something was checked only if the same lock was acquired twice: holders of different locks cannot be compared.
     const isCompared = [...this.locks.values()].some(({ holdings }) => holdings.length > 1);
     const held = [...this.locks.values()].filter(({ holdings }) => holdings.length > 0).length;
-    return this.result('Wrong locks', this.counts, {
+    return this.result('Wrong locks', claim(OF_CLIENTS.exclusion, acquired, 'acquisition'), this.counts, {
       verdict: isTested ? 'valid' : 'unknown',
       ...(!isTested && { reason: 'thin-evidence' }),
       ...(isTested && !isCompared && { caveat: 'not-judged' }),

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import { type Checker, type CheckResult, NOT_TESTED } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { InvokeEvent, RunEvent, Value } from '../../../core/history/events.js';
 import type { PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
@@ -74,7 +76,7 @@ class RegistrationsChecker extends StepChecker {
     const isTested = registered > 0 && discoveries > 0;
     const untested = !this.wasLookedFor && { [NOT_TESTED]: 'no lookup followed a registration of its service' };
     const facts = { ...this.counts, ...untested };
-    return this.result('Wrong registry', facts, {
+    return this.result('Wrong registry', claim(OF_CLIENTS.discovery, discoveries, 'lookup'), facts, {
       verdict: isTested ? 'valid' : 'unknown',
       ...(!isTested && { reason: 'thin-evidence' }),
       summary: isTested

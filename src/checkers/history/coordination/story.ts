@@ -1,4 +1,5 @@
 import type { Anomaly, Checker, CheckResult } from '../../../core/contracts/checker.js';
+import type { JudgedProperty } from '../../../core/contracts/property.js';
 import { type InvokeEvent, isOperation, type RunEvent } from '../../../core/history/events.js';
 import { OperationPairer, type PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
@@ -51,13 +52,18 @@ export abstract class StepChecker implements Checker {
   }
 
   /** @param wrong what the summary of a violation begins with: "Wrong locks" */
-  protected result(wrong: string, counts: CheckResult['facts'], ifNone: Outcome): CheckResult {
+  protected result(
+    wrong: string,
+    property: JudgedProperty,
+    counts: CheckResult['facts'],
+    ifNone: Outcome,
+  ): CheckResult {
     const { anomalies } = this;
     const violations = this.blamed.size;
     const [worst] = anomalies;
     const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
     const outcome: Outcome = worst ? { verdict: 'invalid', summary: `${wrong}: ${worst.title}${others}.` } : ifNone;
-    return { checker: this.name, ...outcome, anomalies, facts: { ...counts, violations } };
+    return { checker: this.name, ...outcome, anomalies, facts: { ...counts, violations }, properties: [property] };
   }
 }
 

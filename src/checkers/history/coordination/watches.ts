@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { InvokeEvent, Phase, RunEvent } from '../../../core/history/events.js';
 import type { PairedOperation } from '../../../core/history/pairing.js';
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
@@ -100,6 +102,7 @@ class WatchedEventsChecker extends StepChecker {
         : '';
     return this.result(
       'Wrong events',
+      claim(OF_CLIENTS.watches, events, 'event'),
       { ...this.counts, ...(progressRequests > 0 && this.progress) },
       {
         verdict: unknownReason === undefined ? 'valid' : 'unknown',

@@ -1,3 +1,5 @@
+import type { Property } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { CheckGuarantee } from '../../models/operation.js';
 import { checkBankTotals } from './bank-totals.js';
 import { checkBoundedCounter } from './counters.js';
@@ -20,6 +22,7 @@ export interface GuaranteeKind {
   readonly adds?: string;
   /** Whether the check needs the end of the history, because only the final reads show what was lost. */
   readonly needsEnd?: boolean;
+  readonly property: Property;
   readonly check: CheckGuarantee;
 }
 
@@ -32,6 +35,7 @@ export const GUARANTEES = {
     operations: ['enqueue', 'dequeue', 'drain'],
     adds: 'enqueue',
     needsEnd: true,
+    property: OF_CLIENTS.delivery,
     check: checkTotalQueue,
   },
   'set-full': {
@@ -40,12 +44,14 @@ export const GUARANTEES = {
     operations: ['add', 'append', 'broadcast', 'read'],
     adds: 'add',
     needsEnd: true,
+    property: OF_CLIENTS.elements,
     check: checkSetFull,
   },
   'bounded-counter': {
     what: 'counters where each read includes all acknowledged additions, and may include additions with an unknown outcome',
     operations: [...ADDITIONS, 'read'],
     sums: true,
+    property: OF_CLIENTS.counters,
     check: checkBoundedCounter,
   },
   'final-reads': {
@@ -55,21 +61,25 @@ export const GUARANTEES = {
     sums: true,
     adds: 'add',
     needsEnd: true,
+    property: OF_CLIENTS.convergence,
     check: checkFinalReads,
   },
   'bank-totals': {
     what: 'banks where each read, however stale, returns the same total and no balance below zero',
     operations: ['open', 'transfer', 'read'],
+    property: OF_CLIENTS.totals,
     check: checkBankTotals,
   },
   'long-fork': {
     what: 'transactions that write each key only once; all reads must agree on which of two writes came first',
     operations: ['txn'],
+    property: OF_CLIENTS.noFork,
     check: checkLongFork,
   },
   monotonic: {
     what: 'numbers that only grow, in the same order for all clients',
     operations: ['add', 'inc', 'increment', 'write', 'read'],
+    property: OF_CLIENTS.monotonic,
     check: checkMonotonic,
   },
 } as const satisfies Readonly<Record<string, GuaranteeKind>>;

@@ -6,6 +6,7 @@ import {
   NOT_TESTED,
   worstVerdict,
 } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
 import { isOperation, type RunEvent, type Value } from '../../../core/history/events.js';
 import { OperationPairer, type PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
@@ -123,7 +124,9 @@ class GuaranteeChecker implements Checker {
 
   private undecided(summary: string): CheckResult {
     const facts = { operations: this.operations, acknowledged: this.acknowledged, keys: this.byKey.size };
-    return { checker: this.name, verdict: 'unknown', summary, anomalies: [], facts };
+    const unit = this.kind.operations.includes('txn') ? 'transaction' : 'operation';
+    const properties = [claim(this.kind.property, this.acknowledged, unit)];
+    return { checker: this.name, verdict: 'unknown', summary, anomalies: [], facts, properties };
   }
 
   private checkKey(key: string, operations: Operation[]): KeyResult {

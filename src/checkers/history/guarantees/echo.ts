@@ -1,4 +1,6 @@
 import type { Anomaly, Checker, CheckResult } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import { isOperation, type RunEvent, type Value } from '../../../core/history/events.js';
 import { OperationPairer } from '../../../core/history/pairing.js';
 import { canonicalJson } from '../../../core/kernel/canonical-json.js';
@@ -38,7 +40,8 @@ class Echoes implements Checker {
 
   conclude(): CheckResult {
     const { asked, answered, wrong, anomalies } = this;
-    const base = { checker: this.name, anomalies, facts: { answered, unanswered: asked - answered, wrong } };
+    const facts = { answered, unanswered: asked - answered, wrong };
+    const base = { checker: this.name, anomalies, facts, properties: [claim(OF_CLIENTS.echo, answered, 'request')] };
     if (answered === 0) {
       const summary = 'No echo came back, so there is nothing to check.';
       return { ...base, verdict: 'unknown', reason: 'thin-evidence', summary };

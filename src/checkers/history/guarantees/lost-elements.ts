@@ -1,4 +1,6 @@
 import type { Anomaly, Checker } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, Value } from '../../../core/history/events.js';
 import { canonicalJson } from '../../../core/kernel/canonical-json.js';
 import { count, grouped } from '../../../core/kernel/count.js';
@@ -59,6 +61,7 @@ export function lostElements(): Checker {
         summary,
         anomalies,
         facts,
+        properties: [claim(OF_CLIENTS.elements, checked.length, 'operation')],
       };
     },
   };

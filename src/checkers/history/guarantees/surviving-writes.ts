@@ -1,4 +1,6 @@
 import type { Anomaly, Checker } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { CompletionEvent, InvokeEvent, ProcessId } from '../../../core/history/events.js';
 import { count } from '../../../core/kernel/count.js';
 import { anomaly, operationOf } from '../../models/operation.js';
@@ -52,6 +54,7 @@ export function survivingWrites(): Checker {
             : `${count(reads, 'final read')} found a value in every written register.`,
       anomalies: lost.slice(0, MAX_ANOMALIES),
       facts: { reads, lost: lost.length },
+      properties: [claim(OF_CLIENTS.writes, reads, 'final read')],
     }),
   };
 }

@@ -1,4 +1,6 @@
 import { type Anomaly, type Checker, type CheckResult, notChecked } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { InvokeEvent, ProcessId, RunEvent, Value } from '../../../core/history/events.js';
 import { canonicalJson } from '../../../core/kernel/canonical-json.js';
 import { count } from '../../../core/kernel/count.js';
@@ -45,6 +47,7 @@ class UniqueIds implements Checker {
       ...(generated === 1 && notChecked('only one id was generated')),
       anomalies,
       facts: { generated, repeated },
+      properties: [claim(OF_CLIENTS.ids, generated, 'id')],
     };
   }
 

@@ -1,4 +1,6 @@
 import type { Checker, CheckResult } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import { isOperation, type RunEvent } from '../../../core/history/events.js';
 import { OperationPairer } from '../../../core/history/pairing.js';
 import { count, grouped } from '../../../core/kernel/count.js';
@@ -57,7 +59,7 @@ function judge(observations: LogObserver): CheckResult {
     ...(commits.tried > 0 && { commits: commits.succeeded, 'unsuccessful commits': commits.tried - commits.succeeded }),
     ...Object.fromEntries(kinds.map(([kind, violations]) => [kind, violations.length])),
   };
-  const result = { checker: NAME, anomalies, facts };
+  const result = { checker: NAME, anomalies, facts, properties: [claim(OF_CLIENTS.logs, sends.succeeded, 'send')] };
   if (anomalies[0] !== undefined) {
     const counts = kinds.map(([kind, violations]) => `${grouped(violations.length)} ${kind}`).join(', ');
     return { ...result, verdict: 'invalid', summary: `The logs are wrong (${counts}): ${anomalies[0].title}.` };

@@ -1,4 +1,6 @@
 import { type Anomaly, type Checker, type CheckResult, NOT_TESTED } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent } from '../../../core/history/events.js';
 import { count } from '../../../core/kernel/count.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
@@ -56,6 +58,7 @@ class LedgersChecker implements Checker {
       summary: this.summary(anomalies),
       anomalies,
       facts: { ledgers: this.ledgers.size, ...this.counts, ...(untested && { [NOT_TESTED]: untested }) },
+      properties: [claim(OF_CLIENTS.transfers, transfers + reads, 'operation')],
     };
   }
 

@@ -1,5 +1,6 @@
 import { type Anomaly, type CheckResult, LIKELY_CAUSE, NOT_TESTED } from '../../../core/contracts/checker.js';
 import type { Consistency } from '../../../core/contracts/consistency.js';
+import { consistencyProperties } from '../../../core/contracts/judged-properties.js';
 import { isOperation, type RunEvent, type Value } from '../../../core/history/events.js';
 import { OperationPairer, type PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
@@ -234,6 +235,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
           Object.entries(result.effort.algorithms).map(([algorithm, keys]) => [`keys by ${algorithm}`, keys]),
         ),
       },
+      properties: consistencyProperties(promise, result.effort.operations),
     };
     if (promise === 'linearizable') return judged;
     return judgedByWeakerModel(promise, judged, this.weaker ?? [], (index) => {

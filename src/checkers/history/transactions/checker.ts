@@ -1,4 +1,6 @@
 import { type Anomaly, type Checker, type CheckResult, NOT_TESTED } from '../../../core/contracts/checker.js';
+import { isolationAt } from '../../../core/contracts/judged-properties.js';
+import { claim } from '../../../core/contracts/property.js';
 import { isOperation, type RunEvent } from '../../../core/history/events.js';
 import { OperationPairer, type PairedOperation } from '../../../core/history/pairing.js';
 import { count } from '../../../core/kernel/count.js';
@@ -74,6 +76,7 @@ class TransactionsChecker implements Checker {
         }),
         ...result.found,
       },
+      properties: [claim(isolationAt(levelName(result.isolation)), result.effort.transactions, 'transaction')],
     });
   }
 

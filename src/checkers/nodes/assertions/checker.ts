@@ -1,4 +1,6 @@
 import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../../core/contracts/checker.js';
+import { claim } from '../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../core/contracts/property-catalogue.js';
 import { type AssertionEvent, describeBrokenAssertion, isBroken, keyOf } from '../../../core/history/assertions.js';
 import { describeCrash } from '../../../core/history/crash-words.js';
 import { type CrashEvent, crashIn, type RunEvent } from '../../../core/history/events.js';
@@ -71,6 +73,7 @@ export class AssertionChecker implements Checker {
       anomalies,
       ...dedupeMarked(this.excused),
       facts: { ...facts, ...(excuses.length > 0 && { excused: excused.size + ofTraitors.size }) },
+      properties: [claim(OF_CLIENTS.assertions, Math.min(1, facts.held), 'run', 'no assertion was reached')],
     };
   }
 

@@ -5,6 +5,7 @@ import {
   type MarkedFinding,
   notChecked,
 } from '../../../core/contracts/checker.js';
+import { statusProperties } from '../../../core/contracts/judged-properties.js';
 import type { MarkReason } from '../../../core/contracts/marks.js';
 import type { MemberChanges } from '../../../core/contracts/member-changes.js';
 import { LEADER_WORDS, type NodeWords } from '../../../core/contracts/node-words.js';
@@ -327,6 +328,7 @@ class StatusChecker implements StatusJudge {
     const base = {
       checker: this.name,
       facts,
+      properties: statusProperties(facts, this.words),
       anomalies: worthListing(anomalies, MAX_LISTED),
       ...(marked.length > 0 && { marked }),
     };

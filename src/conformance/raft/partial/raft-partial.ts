@@ -1,3 +1,4 @@
+import { partialTraceProperties } from '../../../core/contracts/judged-properties.js';
 import type { PartialTraceResult } from '../../../core/contracts/trace-specification.js';
 import { replayEvent } from '../../../core/history/raft/network-trace.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
@@ -290,6 +291,7 @@ export class PartialRaftChecker {
     const result = verdictOnTrace({
       checker: 'raft-partial',
       facts,
+      properties: partialTraceProperties(facts, 'recorded steps'),
       violations: findings.violations,
       marked: findings.marked(),
       ifInvalid: 'Not steps of Raft',

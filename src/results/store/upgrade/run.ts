@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { FORMATS } from '../formats.js';
 import { type RunRecord, runRecordSchema } from '../run-record.js';
 import { withCaveat, withLacks } from './checks.js';
+import { withProperties } from './properties.js';
 import { format1 } from './values.js';
 
 const format1Schema = runRecordSchema.extend({ format: z.literal(1) });
@@ -16,7 +17,10 @@ function fromFormat1(run: z.infer<typeof format1Schema>): RunRecord {
   return {
     ...run,
     format: FORMATS.run,
-    checks: run.checks.map(withCaveat).map(withLacks),
+    checks: run.checks
+      .map(withCaveat)
+      .map(withLacks)
+      .map((check) => withProperties(check, run)),
     ...(missedLeader(run) && { mustStrikeLeader: true }),
   };
 }

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
 import { checkServerLogs } from '../../../../src/conformance/server-logs.js';
 import { type CheckResult, notJudged } from '../../../../src/core/contracts/checker.js';
+import { partialTraceProperties } from '../../../../src/core/contracts/judged-properties.js';
 import type { Property } from '../../../../src/core/contracts/property.js';
 import * as LISTS from '../../../../src/core/contracts/property-catalogue.js';
 import type { LogStep } from '../../../../src/core/contracts/server-logs.js';
@@ -153,10 +154,17 @@ describe("each invariant of a user's specification has a row", () => {
 });
 
 it('a property that both logs and messages show in part has the row of the check that saw more', () => {
-  const inPart = (checker: string, facts: CheckResult['facts']) =>
-    ({ checker, verdict: 'valid', summary: '', anomalies: [], facts }) as const;
-  const logs = inPart('server-logs', { 'in part: ClientRequest': 4 });
-  const messages = inPart('raft-messages', { 'in part: LeaderAppendOnly': 900 });
+  const inPart = (checker: string, source: 'logs' | 'messages', facts: CheckResult['facts']) =>
+    ({
+      checker,
+      verdict: 'valid',
+      summary: '',
+      anomalies: [],
+      facts,
+      properties: partialTraceProperties(facts, source),
+    }) as const;
+  const logs = inPart('server-logs', 'logs', { 'in part: ClientRequest': 4 });
+  const messages = inPart('raft-messages', 'messages', { 'in part: LeaderAppendOnly': 900 });
   for (const checks of [
     [logs, messages],
     [messages, logs],

@@ -4,6 +4,7 @@ import * as LISTS from '../../../../src/core/contracts/property-catalogue.js';
 import { checksSection } from '../../../../src/results/report/page/checks-section.js';
 import { verdictBanner } from '../../../../src/results/report/page/verdict-banner.js';
 import type { RunView } from '../../../../src/results/report/run-view/run-view.js';
+import { withProperties } from '../../../../src/results/store/upgrade/properties.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { catalogue } from '../../../mutants/known-bugs.js';
 import { performHunted } from '../../../support/campaign-runs.js';
@@ -26,6 +27,13 @@ describe.each(CASES)('the row of $property.name', ({ property: { name }, broken,
     const row = rowsOf(await run())[name];
     if (typeof expected === 'string') expect(row).toBe(expected);
     else expect(row).toMatch(expected);
+  });
+
+  it('is the same for a stored run whose checks have only facts', async () => {
+    const judged = await run();
+    const checks = judged.checks.map(({ properties: _, ...check }) => ({ ...check, anomalies: [] }));
+    const upgraded = checks.map((check) => withProperties(check, { checks }));
+    expect(rowsOf({ ...judged, checks: upgraded })[name]).toBe(rowsOf(judged)[name]);
   });
 });
 

@@ -1,4 +1,6 @@
 import { type CheckResult, notChecked } from '../../../../core/contracts/checker.js';
+import { claim } from '../../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../../core/contracts/property-catalogue.js';
 import { isOperation, type OperationEvent, type RunEvent } from '../../../../core/history/events.js';
 import { count, enumerated } from '../../../../core/kernel/count.js';
 import { Deadline } from '../../../linearizability-checker/budget/deadline.js';
@@ -103,7 +105,8 @@ class ReportChecker implements LinearizabilityChecker {
     const pastReads = among(({ output }) => output?.past !== undefined);
     const unknownOutcomes = among((each) => each.return === undefined);
     const facts = { model: 'etcd', operations: operations.length, acknowledged, unknownOutcomes, pastReads };
-    const base = { checker: this.name, anomalies: [], facts: { ...facts, statesVisited: decision.tried } };
+    const properties = [claim(OF_CLIENTS.linearizability, operations.length, 'operation')];
+    const base = { checker: this.name, anomalies: [], facts: { ...facts, statesVisited: decision.tried }, properties };
     const scope = count(operations.length, 'operation');
     const skipped = [
       ...this.skipped(),

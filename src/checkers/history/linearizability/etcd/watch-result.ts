@@ -1,4 +1,6 @@
 import { type CheckResult, notChecked } from '../../../../core/contracts/checker.js';
+import { claim } from '../../../../core/contracts/property.js';
+import { OF_CLIENTS } from '../../../../core/contracts/property-catalogue.js';
 import { count, enumerated } from '../../../../core/kernel/count.js';
 import { worthListing } from '../../../common/listed-anomalies.js';
 import { describeLimitReached } from '../limits.js';
@@ -35,6 +37,7 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
     checker: 'watches',
     anomalies: [],
     facts: { watches: watches.length, events, errors, withoutPrevious },
+    properties: [claim(OF_CLIENTS.watches, events, 'event')],
   };
   const scope = `${count(watches.length, 'watch', 'watches')} with ${count(events, 'event')}`;
   const disagreement = together.verdict === 'illegal' && alone.verdict !== 'illegal' ? [together.contradiction] : [];
