@@ -14,6 +14,8 @@ export interface ServiceNeeds extends Pick<QuorumRule, 'nodes' | 'quorum' | 'ser
   readonly electionMs?: number | undefined;
   /** Default: the system tolerates only crashes. */
   readonly byzantine?: Required<Tolerance> | undefined;
+  /** Whether a restarted node counts for no quorum until it has recovered. Default: false. */
+  readonly recoversFromPeers?: boolean | undefined;
 }
 
 /**
@@ -44,7 +46,7 @@ export class SuccessUnderFaults {
     private readonly needs?: ServiceNeeds,
     private readonly dropped: () => number = () => 0,
   ) {
-    this.health = new HealthTracker(needs?.byzantine);
+    this.health = new HealthTracker(needs?.byzantine, needs?.recoversFromPeers);
   }
 
   observe(event: RunEvent): void {

@@ -79,7 +79,7 @@ export function createWorkloadAndCheckers(
       hasScripts,
       nodes: options.nodes,
       quorum: quorumForFaults(plan),
-      needs: { ...liveness.limits, nodes: nodeIdsOfRun(options) },
+      needs: { ...liveness.limits, nodes: nodeIdsOfRun(options), recoversFromPeers: system.recoversFromPeers },
       mayStayDown: system.mayStayDown,
       companions: Object.keys(companionsOf(system, systemOptions)),
       leftOut,

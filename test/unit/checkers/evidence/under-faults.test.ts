@@ -46,3 +46,12 @@ it('counts only the operations that were dropped while the faults left a quorum'
     observed(lasting.slice(0, 1), down('n2', 1000, 8000).slice(0, 1), done(0, 5000, 1, 'read')).droppedWithQuorum,
   ).toBe(10);
 });
+
+it.each([true, false])(
+  'a node that has not recovered from its peers (%s) does not count for the quorum',
+  (recoversFromPeers) => {
+    const tracker = new SuccessUnderFaults({ ...NEEDS, recoversFromPeers });
+    for (const event of [...down('n1', 0, 100), ...down('n2', 1000, 9000)]) tracker.observe(event);
+    expect(tracker.servedNobody).toBe(!recoversFromPeers);
+  },
+);
