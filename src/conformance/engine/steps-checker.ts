@@ -1,6 +1,7 @@
 import type { Addressed, Rule } from '../../../spec/specification.js';
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { Reached } from '../../core/contracts/coverage.js';
+import { conformanceOf } from '../../core/contracts/judged-properties.js';
 import type { JudgedProperty } from '../../core/contracts/property.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { foreignEventsReason, missingStartsReason, verdictOnTrace } from '../verdict.js';
@@ -73,7 +74,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   const ofSpecification = engine.rules.coverage();
   const coverage = options.coverage?.(ofSpecification, engine) ?? ofSpecification;
   const properties = options.isOwn
-    ? invariantsAsProperties(engine, options)
+    ? [...invariantsAsProperties(engine, options), conformanceOf(facts.consumed)]
     : options.safety?.propertiesOfSteps(facts.consumed);
   if (refusals.total === 0 && engine.failure !== undefined) {
     const summary = `The specification of ${title} or its mapping failed: ${engine.failure}.`;

@@ -1,8 +1,8 @@
 import { type Checker, type CheckResult, markedIn } from '../../core/contracts/checker.js';
+import { joinedProperties } from '../../core/contracts/trace-properties.js';
 import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
-import { joinedProperties } from '../properties.js';
 
 export interface PerGroupOptions {
   /**

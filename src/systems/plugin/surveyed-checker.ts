@@ -1,4 +1,3 @@
-import { joinedProperties } from '../../conformance/properties.js';
 import {
   allMarked,
   type Checker,
@@ -7,6 +6,7 @@ import {
   markedIn,
   worstVerdict,
 } from '../../core/contracts/checker.js';
+import { joinedProperties } from '../../core/contracts/trace-properties.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import { IgnoredCounts } from '../../core/history/ignored.js';
 import { Timeline } from '../../core/history/timeline.js';

@@ -2,12 +2,12 @@ import { type Entry, entryOf, sameEntry } from '../../../../spec/parallel-raft/e
 import type { Message } from '../../../../spec/parallel-raft/messages.js';
 import type { Node } from '../../../../spec/parallel-raft/node.js';
 import type { JudgedProperty } from '../../../core/contracts/property.js';
+import { parallelRaftProperties } from '../../../core/contracts/trace-properties.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { WatchedNode } from '../../engine/engine-options.js';
 import type { RefusedStep } from '../../engine/refusals.js';
 import { type Mistake, SafetyChecker, type SafetyFindings } from '../../engine/safety-checker.js';
-import { parallelRaftProperties } from '../../properties.js';
 import { missingStartsReason } from '../../verdict.js';
 import { type Witness, Witnesses } from '../../witnesses.js';
 import { SAFETY_RULES, type SafetyRule } from './rules.js';

@@ -1,6 +1,7 @@
 import type { RaftMessage } from '../../../../spec/raft/messages.js';
 import type { Server } from '../../../../spec/raft/server.js';
 import type { JudgedProperty } from '../../../core/contracts/property.js';
+import { raftProperties } from '../../../core/contracts/trace-properties.js';
 import type { FaultEvent } from '../../../core/history/events.js';
 import type { BuiltInStep } from '../../../core/history/trace.js';
 import { count } from '../../../core/kernel/count.js';
@@ -8,7 +9,6 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { RefusedStep } from '../../engine/refusals.js';
 import { type Mistake, SafetyChecker, type SafetyFindings } from '../../engine/safety-checker.js';
-import { raftProperties } from '../../properties.js';
 import { missingStartsReason } from '../../verdict.js';
 import { TraceToSpec } from '../traced-messages.js';
 import { LeadersAndCommits } from './commits.js';

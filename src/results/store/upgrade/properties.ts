@@ -1,4 +1,5 @@
 // In format 1, built-in checks returned no properties. Their facts have the evidence.
+
 import {
   conformanceOf,
   consistencyProperties,
@@ -10,26 +11,25 @@ import {
   statusProperties,
 } from '../../../core/contracts/judged-properties.js';
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
-import { claim, type JudgedProperty, type Property } from '../../../core/contracts/property.js';
-import {
-  DETAILS,
-  OF_CLIENTS,
-  OF_CLUSTER,
-  OF_MULTIRAFT,
-  OF_PARALLEL_RAFT,
-  OF_PBFT,
-} from '../../../core/contracts/property-catalogue.js';
+import { claim, type JudgedProperty } from '../../../core/contracts/property.js';
+import { DETAILS, OF_CLIENTS, OF_CLUSTER, OF_MULTIRAFT } from '../../../core/contracts/property-catalogue.js';
 import {
   NEEDS_COMMIT,
   NEEDS_LEADER_CHANGE,
   OF_RAFT,
   OF_RAFT_MESSAGES,
 } from '../../../core/contracts/raft-properties.js';
+import {
+  type Evidence,
+  ofRules,
+  parallelRaftProperties,
+  pbftProperties,
+  raftProperties,
+} from '../../../core/contracts/trace-properties.js';
 import type { RunRecord } from '../run-record.js';
 
 type Check = RunRecord['checks'][number];
 type Run = Pick<RunRecord, 'checks' | 'words'>;
-type Evidence = readonly [count: number, unit: string, ifNone?: string];
 
 /** For the checks of workloads: the unit of the evidence, and the facts that add up to it. Default: acknowledged operations. */
 const COUNTED: Readonly<Record<string, readonly [unit: string, ...facts: string[]]>> = {
@@ -112,66 +112,12 @@ function propertiesOf(check: Check, run: Run): JudgedProperty[] | undefined {
   return [claim(isolation ? isolationAt(String(isolation)) : property, sum(...counted), unit)];
 }
 
-function ofRules<Rule extends string>(
-  properties: Readonly<Record<Rule, Property>>,
-  evidence: Readonly<Record<Rule, Evidence>>,
-): JudgedProperty[] {
-  const rules = Object.keys(properties) as Rule[];
-  return rules.map((rule) => ({ ...claim(properties[rule], ...(evidence[rule] as Evidence)), brokenBy: [rule] }));
-}
-
 function ofCompleteTrace(protocol: string, sum: (...facts: string[]) => number): JudgedProperty[] | undefined {
-  const elections = sum('leaders', 'merges');
-  const ElectionSafety: Evidence = [elections, 'election', 'no leader was elected'];
-  const LeaderCompleteness: Evidence = [
-    Math.max(0, elections - (sum('groups') || 1)),
-    'leader log',
-    NEEDS_LEADER_CHANGE,
-  ];
-  const entries: Evidence = [sum('committed'), 'committed entry', NEEDS_COMMIT];
-  const executions: Evidence = [sum('executions'), 'execution', 'no entry was executed'];
-  const executed: Evidence = [sum('executed'), 'sequence number', 'no request was executed'];
-  switch (protocol) {
-    case 'raft':
-      return ofRules(OF_RAFT, {
-        ElectionSafety,
-        LeaderAppendOnly: entries,
-        LogMatching: entries,
-        LeaderCompleteness,
-        StateMachineSafety: entries,
-      });
-    case 'parallel-raft':
-      return ofRules(OF_PARALLEL_RAFT, {
-        ElectionSafety,
-        LeaderCompleteness,
-        StateMachineSafety: executions,
-        ConflictsInOrder: executions,
-      });
-    case 'pbft':
-      return ofRules(OF_PBFT, {
-        Agreement: executed,
-        Validity: executed,
-        ExactlyOnce: executed,
-        NewViewJustified: [
-          sum('views entered'),
-          'accepted new view',
-          'the view never changed; try --nemesis kill:target=leader',
-        ],
-        StableCheckpointCert: [
-          sum('checkpoints found stable'),
-          'stable checkpoint',
-          'no checkpoint became stable; try a longer --time-limit',
-        ],
-      }).map((each) => {
-        if (each.name === OF_PBFT.Validity.name) return { lacks: 'signatures not recorded', ...each };
-        const isOfCheckpoints = each.name === OF_PBFT.StableCheckpointCert.name;
-        return isOfCheckpoints
-          ? { ...each, brokenBy: ['StableCheckpointCert', 'CheckpointDigest', 'InstallStable'] }
-          : each;
-      });
-    default:
-      return undefined;
-  }
+  if (protocol === 'raft') return raftProperties(sum('leaders'), sum('committed'), sum('groups') || 1);
+  if (protocol === 'parallel-raft') return parallelRaftProperties(sum('merges'), sum('executions'));
+  if (protocol === 'pbft')
+    return pbftProperties(sum('executed'), sum('views entered'), sum('checkpoints found stable'));
+  return undefined;
 }
 
 function ofServerMessages({ facts }: Check, sum: (...facts: string[]) => number): JudgedProperty[] {

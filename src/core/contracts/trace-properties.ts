@@ -1,16 +1,15 @@
 // The rows that the checks of complete traces add to the table of properties.
 
-import { claim, type JudgedProperty } from '../core/contracts/property.js';
-import { OF_PARALLEL_RAFT, OF_PBFT, OF_RAFT } from '../core/contracts/property-catalogue.js';
-import { groupBy } from '../core/kernel/maps.js';
+import { groupBy } from '../kernel/maps.js';
+import { claim, type JudgedProperty, type Property } from './property.js';
+import { OF_PARALLEL_RAFT, OF_PBFT, OF_RAFT } from './property-catalogue.js';
+import { NEEDS_COMMIT, NEEDS_LEADER_CHANGE } from './raft-properties.js';
 
-const TRY_KILLING = 'never changed; try --nemesis kill:target=leader';
-
-type Evidence = readonly [count: number, unit: string, ifNone: string, ...alsoBrokenBy: string[]];
+export type Evidence = readonly [count: number, unit: string, ifNone: string, ...alsoBrokenBy: string[]];
 
 /** Each property is broken by the rule of the same name. */
-function judged<Rule extends string>(
-  properties: Readonly<Record<Rule, Parameters<typeof claim>[0]>>,
+export function ofRules<Rule extends string>(
+  properties: Readonly<Record<Rule, Property>>,
   evidence: Readonly<Record<Rule, Evidence>>,
 ): JudgedProperty[] {
   return (Object.entries(evidence) as [Rule, Evidence][]).map(([rule, [count, unit, ifNone, ...others]]) => ({
@@ -19,18 +18,18 @@ function judged<Rule extends string>(
   }));
 }
 
-function ofElections(elections: number): Record<'ElectionSafety' | 'LeaderCompleteness', Evidence> {
+function ofElections(elections: number, groups = 1): Record<'ElectionSafety' | 'LeaderCompleteness', Evidence> {
   return {
     ElectionSafety: [elections, 'election', 'no leader was elected'],
-    // The first leader has no earlier entries to keep.
-    LeaderCompleteness: [Math.max(0, elections - 1), 'leader log', `the leader ${TRY_KILLING}`],
+    // The first leader of each group has no earlier entries to keep.
+    LeaderCompleteness: [Math.max(0, elections - groups), 'leader log', NEEDS_LEADER_CHANGE],
   };
 }
 
-export function raftProperties(elections: number, committed: number): JudgedProperty[] {
-  const { ElectionSafety, LeaderCompleteness } = ofElections(elections);
-  const entries: Evidence = [committed, 'committed entry', 'no entry was committed'];
-  return judged(OF_RAFT, {
+export function raftProperties(elections: number, committed: number, groups = 1): JudgedProperty[] {
+  const { ElectionSafety, LeaderCompleteness } = ofElections(elections, groups);
+  const entries: Evidence = [committed, 'committed entry', NEEDS_COMMIT];
+  return ofRules(OF_RAFT, {
     ElectionSafety,
     LeaderAppendOnly: entries,
     LogMatching: entries,
@@ -41,17 +40,21 @@ export function raftProperties(elections: number, committed: number): JudgedProp
 
 export function parallelRaftProperties(merges: number, executions: number): JudgedProperty[] {
   const executed: Evidence = [executions, 'execution', 'no entry was executed'];
-  return judged(OF_PARALLEL_RAFT, { ...ofElections(merges), StateMachineSafety: executed, ConflictsInOrder: executed });
+  return ofRules(OF_PARALLEL_RAFT, {
+    ...ofElections(merges),
+    StateMachineSafety: executed,
+    ConflictsInOrder: executed,
+  });
 }
 
 export function pbftProperties(sequences: number, views: number, checkpoints: number): JudgedProperty[] {
   const executed: Evidence = [sequences, 'sequence number', 'no request was executed'];
   const noCheckpoint = 'no checkpoint became stable; try a longer --time-limit';
-  return judged(OF_PBFT, {
+  return ofRules(OF_PBFT, {
     Agreement: executed,
     Validity: executed,
     ExactlyOnce: executed,
-    NewViewJustified: [views, 'accepted new view', `the view ${TRY_KILLING}`],
+    NewViewJustified: [views, 'accepted new view', 'the view never changed; try --nemesis kill:target=leader'],
     StableCheckpointCert: [checkpoints, 'stable checkpoint', noCheckpoint, 'CheckpointDigest', 'InstallStable'],
   }).map((each) =>
     // A forged request shows only if it contradicts a real one, or is not in the batch that the replicas agreed on.
