@@ -1,11 +1,9 @@
 import { getHeapStatistics } from 'node:v8';
-import { resourceLimits } from 'node:worker_threads';
 import { collectGarbage } from '../../core/modules/v8-flags.js';
+import { oldSpaceMebibytes } from '../../core/reading/memory-limit.js';
 import { type HostMemory, hostMemory, useHostMemory } from '../linearizability-checker/budget/host-memory.js';
 
 const MEBIBYTE = 2 ** 20;
-/** The part of Node's default heap that is reserved for new objects. */
-const YOUNG_MEBIBYTES = 48;
 /** The heap counts as full if this share is still in use after a garbage collection. */
 const FULL = 0.75;
 /** Heap usage at which a garbage collection is forced. The margin above {@link FULL} keeps forced collections rare. */
@@ -28,13 +26,6 @@ export function watchNodeMemory(): HostMemory {
     },
   });
   return hostMemory();
-}
-
-function oldSpaceMebibytes(): number {
-  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
-  const given = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
-  const young = resourceLimits.maxYoungGenerationSizeMb ?? YOUNG_MEBIBYTES;
-  return given || Math.round(getHeapStatistics().heap_size_limit / MEBIBYTE - young);
 }
 
 /**
