@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from '../../src/results/store/schedule-file.js';
 import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
+import { nightly } from '../support/nightly.js';
 import { assay as assayProcess, SLOW_CLOCK } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
@@ -177,21 +178,24 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     );
   });
 
-  it('is proved gone by its schedule, against the measured old program, but not by a slower server', async () => {
-    const file = join('results', shrunk, 'schedule.json');
-    const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
-    const fixed = await prove('--bin', './fixed', '--sync', 'first');
-    expect(fixed.stderr).toMatch(
-      /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
-    );
-    expect(fixed.stdout.replaceAll('\n', ' ')).toMatch(
-      /lost-write is gone\..* That rules out a tenth of the old rate\. Before the change, the failure occurred in/,
-    );
-    expect(fixed.exitCode).toBe(0);
-    const slower = await prove('--delay', '3000');
-    expect(slower.stdout).toContain('lost-write is still there');
-    expect(slower.exitCode).toBe(1);
-  });
+  nightly(it)(
+    'is proved gone by its schedule, against the measured old program, but not by a slower server',
+    async () => {
+      const file = join('results', shrunk, 'schedule.json');
+      const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
+      const fixed = await prove('--bin', './fixed', '--sync', 'first');
+      expect(fixed.stderr).toMatch(
+        /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
+      );
+      expect(fixed.stdout.replaceAll('\n', ' ')).toMatch(
+        /lost-write is gone\..* That rules out a tenth of the old rate\. Before the change, the failure occurred in/,
+      );
+      expect(fixed.exitCode).toBe(0);
+      const slower = await prove('--delay', '3000');
+      expect(slower.stdout).toContain('lost-write is still there');
+      expect(slower.exitCode).toBe(1);
+    },
+  );
 
   it('tells how often it occurs with other timings', async () => {
     const { stdout, exitCode } = await assay('replay', shrunk, '--times', '3');

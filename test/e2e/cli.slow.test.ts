@@ -4,7 +4,15 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
-import { assay, installAssay, PACKAGE_ROOT, temporaryFolder, untilOutput } from '../support/program.js';
+import {
+  assay,
+  installAssay,
+  MAY_REPEAT,
+  NODE_TEST,
+  PACKAGE_ROOT,
+  temporaryFolder,
+  untilOutput,
+} from '../support/program.js';
 import { quickAssay, sharedAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
 import { CERTIFY, latestId, SHORT, staleRun } from './cli.setup.js';
@@ -18,7 +26,7 @@ const validRun = sharedAssay(['run', 'raft', ...SHORT, '--json']);
 
 describe('assay run', () => {
   it('goes on past 80 s while a low rate gains operations under faults, but not for a fault that never comes', async () => {
-    const slow = 'run raft --nodes 3 --rate 0.2 --time-limit 80s --seed 1 --json --nemesis'.split(' ');
+    const slow = `run raft ${MAY_REPEAT} --nodes 3 --rate 0.2 --time-limit 80s --seed 1 --json --nemesis`.split(' ');
     const gaining = await quickAssay(temporaryFolder(), [...slow, 'pause:interval=10s,duration=4s']);
     expect(gaining.stderr).toMatch(/while a fault was active.*\nRunning again/);
     expect(gaining.exitCode).toBe(0);
@@ -204,7 +212,7 @@ describe('assay new', () => {
     const folder = temporaryFolder();
     await quickAssay(folder, ['new', kind, 'my-own']);
     installAssay(folder);
-    const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', 'test/my-own.test.mts'], {
+    const test = await execa(process.execPath, [...NODE_TEST, 'test/my-own.test.mts'], {
       cwd: folder,
       reject: false,
     });
@@ -229,7 +237,7 @@ describe('assay new', () => {
       const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
       const types = await execa(process.execPath, [tsc, ...flags, ...written], { cwd: folder, reject: false });
       expect(types.stdout).toBe('');
-      const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
+      const test = await execa(process.execPath, [...NODE_TEST, written[1]], {
         cwd: folder,
         reject: false,
       });

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { sized } from '../support/nightly.js';
-import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { assay, MAY_REPEAT, sendSignal, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { CERTIFY, latestId, SHORT, staleRun } from './cli.setup.js';
 
@@ -16,22 +16,13 @@ async function untilFirstRun(results: string): Promise<void> {
   while (!recorded()) await setTimeout(50);
 }
 
-/** Waits until a run has printed a line of progress that matches. */
-async function untilProgress(running: ReturnType<typeof assay>, pattern: RegExp): Promise<void> {
-  let isPrinted = false;
-  const printed = untilOutput(running, pattern).finally(() => {
-    isPrinted = true;
-  });
-  await untilOutput(running, /^Running/m);
-  // A line of progress is due every four seconds. Let them pass without work.
-  await setTimeout(500);
-  while (!isPrinted) {
-    sendSignal(running, 'SIGSTOP');
-    await setTimeout(4000);
-    sendSignal(running, 'SIGCONT');
-    await Promise.race([printed, setTimeout(2000)]);
-  }
-  await printed;
+/** Waits until the history of the run in progress matches. A line of progress would come only after ten seconds. */
+async function untilHistory(folder: string, pattern: RegExp): Promise<void> {
+  const results = join(folder, 'results');
+  const matches = (file: string) => existsSync(file) && pattern.test(readFileSync(file, 'utf8'));
+  const isRecorded = () =>
+    existsSync(results) && readdirSync(results).some((name) => matches(join(results, name, 'history.ndjson')));
+  while (!isRecorded()) await setTimeout(50);
 }
 
 describe('assay run', () => {
@@ -67,14 +58,14 @@ describe('assay run', () => {
     const once = await quickAssay(temporaryFolder(), [...short, '--once']);
     expect([once.exitCode, JSON.parse(once.stdout).options.timeLimitMs]).toEqual([2, 1000]);
 
-    const { exitCode, stdout, stderr } = await quickAssay(temporaryFolder(), short);
+    const { exitCode, stdout, stderr } = await quickAssay(temporaryFolder(), [...short, MAY_REPEAT]);
     expect(stderr).toMatch(/kill never injected a fault\.\nRunning again with a time limit of 20/);
     expect([exitCode, JSON.parse(stdout).verdict]).toEqual([0, 'valid']);
   });
 
   it('does not run again if the clients cannot keep up with the rate', async () => {
-    const swamped = 'run raft --nodes 3 --nemesis none --rate 20000 --concurrency 1 --time-limit 5s'.split(' ');
-    const { exitCode, stdout, stderr } = await quickAssay(temporaryFolder(), swamped);
+    const swamped = 'run raft --nodes 3 --nemesis none --rate 20000 --concurrency 1 --time-limit 5s';
+    const { exitCode, stdout, stderr } = await quickAssay(temporaryFolder(), [...swamped.split(' '), MAY_REPEAT]);
     expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining('could not keep up')]);
     expect(stderr).not.toContain('Running again');
   });
@@ -82,7 +73,7 @@ describe('assay run', () => {
   it('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
     const folder = temporaryFolder();
     const running = assay(folder, ['run', 'raft', '--time-limit', '100h', '--seed', '1']);
-    await untilProgress(running, /[1-9]\d* ok/);
+    await untilHistory(folder, /"kind":"ok"/);
     running.kill('SIGINT');
     const { exitCode, stderr } = await running;
     expect(stderr).toContain('Stopping and cleaning up');
@@ -94,9 +85,10 @@ describe('assay run', () => {
   });
 
   it('exits with 1 on Ctrl-C if a violation was found before', async () => {
-    const running = assay(temporaryFolder(), ['run', 'raft', ...SHORT, '--time-limit', '100h', '--reads', 'follower']);
+    const folder = temporaryFolder();
+    const running = assay(folder, ['run', 'raft', ...SHORT, '--time-limit', '100h', '--reads', 'follower']);
     // This seed has a stale read in its first ten simulated seconds.
-    await untilProgress(running, /load (\d\d+ s|\d+ min)/);
+    await untilHistory(folder, /"timeUs":\d{8}/);
     running.kill('SIGINT');
     expect((await running).exitCode).toBe(1);
   });

@@ -18,7 +18,8 @@ import type { RunRecord } from '../../src/results/store/run-record.js';
 import { copyPrograms } from '../support/copy-programs.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksSupervisor } from '../support/native.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { sized } from '../support/nightly.js';
+import { assay, MAY_REPEAT, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
@@ -72,7 +73,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
 
   it('runs them in Docker too', async () => {
     const folder = project();
-    const flags = ['--backend', 'docker', '--nemesis', 'none', '--seed'];
+    const flags = ['--backend', 'docker', '--nemesis', 'none', MAY_REPEAT, '--seed'];
     const record = await repeatIfUnlucky(async (seed) => (await run(folder, [...flags, String(seed)])).record);
     expect([record.verdict, record.counts.ok], record.narrative.join(' ')).toEqual(['valid', 2]);
     expect(readdirSync(join(folder, 'data'))).toEqual(['mine']);
@@ -150,7 +151,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     expect(stdout).toMatch(/Next: npx --no assay hunt compose --compose \S+compose\.yml/);
   });
 
-  it.each(['sim', 'docker'])(
+  it.each(sized(['sim'], ['sim', 'docker']))(
     'names `assay new system` if the images have no test commands, and the client idles: %s',
     async (backend) => {
       const folder = project();
@@ -163,6 +164,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
         backend,
         ...(backend === 'docker' ? ['--time-limit', '2s', '--recovery', '1s'] : []),
         ...KILL,
+        MAY_REPEAT,
       ]);
       expect(stdout.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
       expect(stdout + stderr).not.toContain('Running again');

@@ -11,7 +11,7 @@ import type { RunRecord } from '../../src/results/store/run-record.js';
 import { copyPrograms } from '../support/copy-programs.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksSupervisor } from '../support/native.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { assay, MAY_REPEAT, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { lacksDocker } from '../support/requirements.js';
 
@@ -46,7 +46,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
   }
 
   it.each(['sim', 'docker'])('runs as in Compose, and all its assertions are heard: %s', async (backend) => {
-    const { verdict, assertions, said } = await run(['--backend', backend, ...KILL_ALL]);
+    const { verdict, assertions, said } = await run(['--backend', backend, ...KILL_ALL, MAY_REPEAT]);
     expect(verdict, said).toBe('valid');
     const messages = ['by address', 'by name', 'healed', 'health of the image', 'job', 'shared', 'timeout'];
     expect(assertions?.map(({ message }) => message).sort(), said).toEqual(messages);

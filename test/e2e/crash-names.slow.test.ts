@@ -5,6 +5,7 @@ import type { RunRecord } from '../../src/results/store/run-record.js';
 import { compileTo } from '../support/compile.js';
 import { NATIVE_GUESTS } from '../support/linux-guests.js';
 import { lacksSupervisor } from '../support/native.js';
+import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
@@ -57,7 +58,7 @@ describe.skipIf(await lacksSupervisor())('a crash without a panic', () => {
     return project;
   }
 
-  it('does not cover another assertion if it is accepted', async () => {
+  nightly(it)('does not cover another assertion if it is accepted', async () => {
     const project = await withAccepted('asserts-1');
     await project.build('asserts-2');
     expect(await project.assay('replay bugs')).toMatch(/^1: .*updates > 3/);

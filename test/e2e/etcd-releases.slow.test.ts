@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findInPath } from '../../src/backends/process/command.js';
 import { lacksSupervisor } from '../support/native.js';
+import { nightly } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lack, lacksPackages } from '../support/requirements.js';
 
@@ -29,7 +30,7 @@ it.skipIf(lacksSimulator || lack('etcd', ETCD ? undefined : 'there is no command
   },
 );
 
-it.skipIf(lacksSimulator || lacksPackages())(
+nightly(it.skipIf(lacksSimulator || lacksPackages()))(
   'a published release runs without Docker',
   { timeout: 1_500_000 },
   async () => {

@@ -81,7 +81,7 @@ describe.skipIf(isSkipped)('a broken assertion', () => {
       const unknown = /^2: .*Assay has changed.*replay it with the build that had the bug/;
       expect(await project.assay(`replay ${project.schedule} --times 3 --confirm-fix`)).toMatch(unknown);
       expect(await project.assay('replay latest --times 1')).toMatch(unknown);
-      expect(await prove(project, ' --failure-rate 90% --confirm-fix')).toMatch(unknown);
+      expect(await prove(project, ' --failure-rate 90% --runs 2 --confirm-fix')).toMatch(unknown);
       expect(await project.assay('replay bugs')).toMatch(unknown);
     });
 
@@ -116,7 +116,10 @@ describe.skipIf(isSkipped)('a broken assertion', () => {
   it('is gone when a tenth of its old rate is ruled out', async () => {
     const project = found.copy();
     await project.build([], 'fixed');
-    expect(await prove(project, ' --bin ./fixed')).toMatch(
+    const proof = await prove(project, ' --bin ./fixed');
+    expect(proof).toMatch(/44 attempts must reach the situation that triggered the bug, without failing/);
+    expect(proof).toContain('Before the change, the failure occurred in');
+    expect(proof).toMatch(
       /^0: .* is gone\. 44 attempts .* less than 10 % of such attempts\. That rules out a tenth .* since the failure: the program\./,
     );
   });

@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { showTime } from '../../src/core/kernel/units.js';
 import { batchOf, gdbOn, printedIn, runFollowers, TO_THE_END } from '../support/followers.js';
 import { lacksSupervisor, lacksTool } from '../support/native.js';
+import { sized } from '../support/nightly.js';
 import { assay, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
@@ -18,9 +19,9 @@ const timesIn = (output: string) =>
   [...output.matchAll(/n2 is stopped at ([\d.]+) s/g)].map(([, time]) => Number(time));
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay', () => {
-  const thinks = (breakpoint: string, index: string) => [
+  const thinks = (breakpoint: string, index: string, seconds = 5) => [
     ...[`break ${breakpoint} if ${index} > 2`, 'continue', `print ${index}`],
-    ...['monitor time', 'shell sleep 5', 'monitor time'],
+    ...['monitor time', `shell sleep ${seconds}`, 'monitor time'],
     ...['continue', `print ${index}`, 'reverse-continue', `print ${index}`, 'monitor time'],
   ];
   const expectThoughts = (output: string) => {
@@ -54,7 +55,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     const output = await gdbOn(
       folder,
       ['--at', 'function:main.apply', ...EARLY.slice(2)],
-      thinks('main.apply', 'index'),
+      thinks('main.apply', 'index', sized(0, 5)),
     );
     expectThoughts(output);
     expect(output).not.toContain('auto-load');

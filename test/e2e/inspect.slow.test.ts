@@ -16,9 +16,9 @@ const FILES = {
 function create(context: object) {
   const protocol = raft.node.create(context);
   const step = protocol.step.bind(protocol);
-  function countingStep(input: unknown) {
+  function countingStep(input: unknown, nowUs: number) {
     protocol.steps++;
-    return step(input);
+    return step(input, nowUs);
   }
   return Object.assign(protocol, { steps: 0, step: countingStep });
 }

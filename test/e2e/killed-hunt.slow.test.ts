@@ -1,9 +1,11 @@
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { sized } from '../support/nightly.js';
 import { assay, sendSignal, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
-const HUNT = 'hunt raft --reads follower --seed 1 --jobs 2 --budget 5m'.split(' ');
+const HUNT = `hunt raft --reads follower --seed 1 --budget 5m ${sized('--jobs 1 --nodes 3', '--jobs 2')}`.split(' ');
 
 /** Kills the hunt as soon as it has printed a violation. */
 async function killedAtFirstFind(folder: string, flags: readonly string[] = []): Promise<void> {
@@ -29,7 +31,7 @@ it('and has entered it into its folder of bugs, where the next night or its resu
   await killedAtFirstFind(folder, ['--bugs', 'bugs']);
   cpSync(join(folder, 'bugs'), join(folder, 'copy'), { recursive: true });
   const after = async (bugs: string, command: string) => {
-    const { exitCode, stdout } = await assay(folder, `${command} --runs 1 --jobs 1`.split(' '));
+    const { exitCode, stdout } = await quickAssay(folder, `${command} --runs 1 --jobs 1`.split(' '));
     const entries = readdirSync(join(folder, bugs)).filter((name) => name.startsWith('stale-read'));
     return [exitCode, /Bugs: (.*)\./.exec(stdout)?.[1], entries.length];
   };

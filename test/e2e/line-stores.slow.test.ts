@@ -42,13 +42,16 @@ describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
     'membership:change=learner,rounds=1,interval=14s,duration=2s',
   ];
 
-  it.each(['register', 'append'])('survives a wipe, a power failure and a full disk: %s', async (workload) => {
-    const logs = await logsOfValidRun(
-      `openraft --workload ${workload} --time-limit 20s${sized(' --rate 15', '')} --nemesis ${faults.join(',')}`,
-    );
-    expect(logs).toContain('installed the snapshot');
-    expect(logs).toContain('the disk failed: No space left');
-  });
+  it.each(sized(['append'], ['register', 'append']))(
+    'survives a wipe, a power failure and a full disk: %s',
+    async (workload) => {
+      const logs = await logsOfValidRun(
+        `openraft --workload ${workload} --time-limit 20s${sized(' --rate 15', '')} --nemesis ${faults.join(',')}`,
+      );
+      expect(logs).toContain('installed the snapshot');
+      expect(logs).toContain('the disk failed: No space left');
+    },
+  );
 
   it('may commit alone while the check of the idle cluster has removed one of two members', async () => {
     const command = 'run openraft --nodes 2 --nemesis none --time-limit 1s --rate 20 --seed 1';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { IS_NIGHTLY } from '../support/nightly.js';
+import { IS_NIGHTLY, nightly } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
 import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
@@ -51,6 +51,14 @@ describe('assay maelstrom test', () => {
   });
 
   it('runs again for longer if too few requests were sent', async () => {
+    const flags = ['--bin', node('echo'), ...'-w echo --time-limit 0.5 --node-count 1'.split(' ')];
+    const running = assay(temporaryFolder(), ['maelstrom', 'test', ...flags]);
+    expect(await untilOutput(running, /Running again.*\nRunning maelstrom/)).toMatch(/with a time limit of 20\b/);
+    sendSignal(running, 'SIGINT');
+    expect((await running).exitCode).toBe(255);
+  });
+
+  nightly(it)('takes the verdict of that longer run', async () => {
     const folder = temporaryFolder();
     const { exitCode, stdout } = await test(folder, 'echo', '--node-count 1 --json');
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid', options: { timeLimitMs: 20_000 } });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
-import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { MAY_REPEAT, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
 /** Runs a node of `test/nodes`. `check` judges the stored run again. */
@@ -15,6 +15,7 @@ async function run(node: string, workload: string, flags: string) {
     bin,
     '--workload',
     workload,
+    MAY_REPEAT,
     ...`--operation-timeout 60s --seed 1 ${flags}`.split(' '),
   ]);
   return { ...ended, check: (...more: string[]) => quickAssay(folder, ['check', 'latest', ...more]) };
@@ -37,7 +38,7 @@ it("assay check takes another isolation level than the workload's", async () => 
 });
 
 it('the first line names only the faults that a run gets', async () => {
-  const { stderr } = await run('python/echo.py', 'echo', '--time-limit 0.2 --nodes 1');
+  const { stderr } = await run('python/echo.py', 'echo', '--time-limit 0.2 --nodes 1 --once');
   expect(stderr).toContain('workload echo, faults pause, seed');
 });
 

@@ -6,7 +6,7 @@ import type { System } from '../../src/core/contracts/system.js';
 import { toleranceOf } from '../../src/core/contracts/tolerance.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { nightly } from '../support/nightly.js';
-import { installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { installAssay, NODE_TEST, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { followTutorial } from '../support/tutorial.js';
 
@@ -71,7 +71,7 @@ describe('assay new system --byzantine', () => {
     const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
     const flags = words('--noEmit --strict --skipLibCheck --module nodenext --types node');
     expect((await node(tsc, ...flags, written[0], written[1])).stdout).toBe('');
-    expect((await node('--import', 'assay/typescript', '--test', written[1])).stdout).toMatch(/# pass 1\n# fail 0/);
+    expect((await node(...NODE_TEST, written[1])).stdout).toMatch(/# pass 1\n# fail 0/);
   });
 
   it('writes a replica that is valid with a twin, which debug shows', async () => {

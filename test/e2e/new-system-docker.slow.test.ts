@@ -7,7 +7,7 @@ import { TRANSFERS, writeAdministered } from '../support/administered-system.js'
 import { removeImagesOf } from '../support/docker.js';
 import { lacksTool } from '../support/native.js';
 import { IS_NIGHTLY, sized } from '../support/nightly.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { assay, NODE_TEST, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
@@ -41,7 +41,7 @@ describe.skipIf(await lacksDocker())('assay new system', () => {
 
     // Run the generated test only at night, because it performs a whole run under faults.
     if (!IS_NIGHTLY) return;
-    const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
+    const test = await execa(process.execPath, [...NODE_TEST, written[1]], {
       cwd: folder,
       reject: false,
     });

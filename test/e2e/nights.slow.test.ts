@@ -6,7 +6,7 @@ import { lacksSupervisor } from '../support/native.js';
 import { StoreProject } from '../support/nights.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { LIMITS, night, outcome } from './nights.setup.js';
+import { afterFirstNight, LIMITS, night, outcome } from './nights.setup.js';
 
 describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
   it('follows a bug that comes, stays, is fixed and returns, and sees a second one of its rule beside it', async () => {
@@ -60,9 +60,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
   });
 
   it('is replayed without a change, and an accepted bug fails neither that nor a night', async () => {
-    const project = new StoreProject(temporaryFolder());
-    project.commit('UNSYNCED');
-    await night(project, 2);
+    const project = await afterFirstNight();
     const { name, runId } = project.news()[0] ?? {};
     const again = await quickAssay(project.folder, ['replay', 'results/latest']);
     expect(again).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(`Replaying ${runId}`) });

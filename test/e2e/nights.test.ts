@@ -2,15 +2,12 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { lacksSupervisor } from '../support/native.js';
-import { StoreProject } from '../support/nights.js';
 import { assay, temporaryFolder } from '../support/program.js';
-import { night, outcome } from './nights.setup.js';
+import { afterFirstNight, outcome } from './nights.setup.js';
 
 describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
   it('keeps a certificate invalid while a bug occurs, even if no run of its own finds it', async () => {
-    const project = new StoreProject(temporaryFolder());
-    project.commit('UNSYNCED');
-    await night(project, 2);
+    const project = await afterFirstNight();
     const certify = 'certify store --backend sim --bugs bugs --seed 1 --jobs 1 --fail-fast';
     expect(await outcome(project, certify)).toEqual([1, 'Bugs: 1 open.']);
     const record = JSON.parse(project.read('results/latest/campaign.json'));
@@ -18,9 +15,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
   });
 
   it('tells git whether a commit is bad, is good or must be skipped', async () => {
-    const project = new StoreProject(temporaryFolder());
-    project.commit('UNSYNCED');
-    await night(project, 2);
+    const project = await afterFirstNight();
     const bug = `bugs/${project.news()[0]?.name}`;
     const exitCodeOf = async (name: string) => (await outcome(project, `replay ${name} --bisect`))[0];
     expect([await exitCodeOf(bug), await exitCodeOf('no-such-bug')]).toEqual([1, 254]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { lacksSupervisor } from '../support/native.js';
+import { sized } from '../support/nightly.js';
 import { lacksPackages } from '../support/requirements.js';
 import { runInSimulator } from '../support/run-in-docker.js';
 
@@ -28,7 +29,10 @@ describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published relea
   it.each([NATS, ZOOKEEPER, [...ZOOKEEPER, '--basic']].map((flags) => flags.join(' ')))(
     'deletes keys and keeps large values: %s',
     async (flags) => {
-      const { counts } = await validRun([...flags.split(' '), '--workload', 'register:deletes=1,large=0.2'], 'none', 6);
+      // Each JVM takes seconds to start.
+      const nodes = flags.startsWith('zookeeper') ? sized(['--nodes', '2'], []) : [];
+      const workload = ['--workload', 'register:deletes=1,large=0.2'];
+      const { counts } = await validRun([...flags.split(' '), ...nodes, ...workload], 'none', 6);
       expect(counts).toMatchObject({ fail: 0, info: 0 });
     },
   );

@@ -13,7 +13,7 @@ import raft from '../../src/systems/raft.js';
 import { listOwn } from '../support/docker.js';
 import { freePort } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { assay, MAY_REPEAT, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { type RemoteEngine, startRemoteEngine } from '../support/remote-engine.js';
 import { wasUnlucky } from '../support/repeat-run.js';
 import { lacksSecondEngine } from '../support/requirements.js';
@@ -38,7 +38,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
   /** Runs the systems at the same time, with environment variables that select the engine. */
   async function runAll(environment: Readonly<Record<string, string>>): Promise<void> {
     const runs = SYSTEMS.map(async ({ name }) => {
-      const { stdout, stderr } = await assay(temporaryFolder(), ['run', name, ...RUN], environment);
+      const { stdout, stderr } = await assay(temporaryFolder(), ['run', name, ...RUN, MAY_REPEAT], environment);
       expect(stdout, stderr).not.toBe('');
       expectServed(runRecordSchema.parse(JSON.parse(stdout)));
     });

@@ -27,7 +27,7 @@ it('a new scenario is listed, played by name, counted by a hunt, and replayed wi
 
   // The cases would come between the standard scenarios and the user's.
   const summary = await printed(
-    'hunt raft --backend sim --runs 20 --seed 1 --jobs 1 --workload register --without conformance',
+    'hunt raft --backend sim --nodes 3 --runs 20 --seed 1 --jobs 1 --workload register --without conformance',
   );
   expect(summary).toMatch(/^Your scenarios: mine in [1-9]\d* of 20 runs\.$/m);
 

@@ -16,8 +16,8 @@ import { lacksDocker } from '../support/requirements.js';
 import { runInDocker, runInSimulator } from '../support/run-in-docker.js';
 
 const noSupervisor = await lacksSupervisor();
-/** MariaDB has the largest image and the slowest start. */
-const STEADY = [...sized([], [mariadb]), pysyncobj, redis] as System[];
+/** MariaDB has the largest image and the slowest start. Another test runs the image of pysyncobj in the simulator. */
+const STEADY = [...sized([], [mariadb, pysyncobj]), redis] as System[];
 
 describe.skipIf(await lacksDocker())('a real server', () => {
   it.each(STEADY)('$name is valid while nothing fails', async ({ name }) => {

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { IS_NIGHTLY } from './nightly.js';
 
 /**
@@ -19,3 +20,8 @@ export const HEAP_FLAGS: readonly string[] = [
   '--no-flush-bytecode',
   '--single-threaded-gc',
 ];
+
+/** Node flags for a process of the built program. From Node 22 on, it reuses the bytecode of earlier processes. */
+export const PROGRAM_FLAGS: readonly string[] = IS_NIGHTLY
+  ? []
+  : [...COMPILER_FLAGS, ...HEAP_FLAGS, `--require=${fileURLToPath(new URL('compile-cache.cjs', import.meta.url))}`];

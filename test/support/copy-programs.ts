@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 
@@ -6,5 +6,6 @@ import { execaSync } from 'execa';
 export function copyPrograms(names: readonly string[], root: string): void {
   const programs = names.map((name) => `/bin/${name}`);
   const libraries = execaSync('ldd', programs).stdout.match(/\/\S+(?= \()/g) ?? [];
-  for (const path of new Set([...programs, ...libraries])) cpSync(path, join(root, path), { dereference: true });
+  // The option `dereference` fails in Node 24.
+  for (const path of new Set([...programs, ...libraries])) cpSync(realpathSync(path), join(root, path));
 }

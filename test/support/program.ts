@@ -5,7 +5,8 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { onTestFailed, onTestFinished, TestRunner } from 'vitest';
-import { COMPILER_FLAGS } from './compiler-flags.js';
+import { PROGRAM_FLAGS } from './compiler-flags.js';
+import { IS_NIGHTLY } from './nightly.js';
 
 export const PACKAGE_ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const MAIN = join(PACKAGE_ROOT, 'dist', 'src', 'cli', 'main.js');
@@ -13,15 +14,32 @@ export const MAIN = join(PACKAGE_ROOT, 'dist', 'src', 'cli', 'main.js');
 /** An environment in which the program's clocks run 30 times slower, so that a busy machine trips no time limit. */
 export const SLOW_CLOCK = { NODE_OPTIONS: `--require "${join(PACKAGE_ROOT, 'test/support/slow-clock.cjs')}"` };
 
+/** Node's flags for a test that `assay new` has written. The default reporter depends on the version of Node. */
+export const NODE_TEST = ['--import', 'assay/typescript', '--test', '--test-reporter=tap'];
+
 export interface Ended {
   readonly exitCode?: number | undefined;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs the built program without colours. The promise resolves whatever the exit code is. */
+/** Among the arguments of `run`: Assay may repeat an inconclusive run, as it does for users. The program does not get it. */
+export const MAY_REPEAT = '--may-repeat';
+
+/**
+ * Adds `--once` to `assay run`, unless it has {@link MAY_REPEAT}: a repeat runs for 20 s or more, and few tests look at it.
+ * At night, commands stay as users type them.
+ */
+export function onceByDefault(args: readonly string[]): readonly string[] {
+  if (args.includes(MAY_REPEAT)) return args.filter((each) => each !== MAY_REPEAT);
+  if (IS_NIGHTLY || args[0] !== 'run' || args.includes('--once')) return args;
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return [...args.slice(0, end), '--once', ...args.slice(end)];
+}
+
+/** Runs the built program without colours, {@link onceByDefault}. The promise resolves whatever the exit code is. */
 export function assay(folder: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}) {
-  const running = execa(process.execPath, [...COMPILER_FLAGS, MAIN, ...args], {
+  const running = execa(process.execPath, [...PROGRAM_FLAGS, MAIN, ...onceByDefault(args)], {
     cwd: folder,
     reject: false,
     all: true,

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { inject, vi } from 'vitest';
 import { IS_NIGHTLY } from './nightly.js';
-import { assay, type Ended, PACKAGE_ROOT, tellIfTestFails, temporaryFolder } from './program.js';
+import { assay, type Ended, onceByDefault, PACKAGE_ROOT, tellIfTestFails, temporaryFolder } from './program.js';
 import { warmThreads } from './warm-threads.js';
 
 /**
@@ -28,7 +28,8 @@ export async function quickAssay(
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
   process.chdir(folder);
   try {
-    const ended = { exitCode: await program.runCommandLine(args), stdout: stdout.text(), stderr: stderr.text() };
+    const exitCode = await program.runCommandLine(onceByDefault(args));
+    const ended = { exitCode, stdout: stdout.text(), stderr: stderr.text() };
     tellIfTestFails(args)(ended);
     return ended;
   } finally {

@@ -1,15 +1,18 @@
 import { expect } from 'vitest';
 import { type RunRecord, runRecordSchema } from '../../src/results/store/run-record.js';
-import { assay, temporaryFolder } from './program.js';
+import { assay, MAY_REPEAT, temporaryFolder } from './program.js';
 
 const EXIT_CODES = { valid: 0, invalid: 1, unknown: 2 };
 
-/** Runs `assay run` in containers, expects the exit code of its verdict, and returns its record. */
+/**
+ * Runs `assay run` in containers, expects the exit code of its verdict, and returns its record. On a busy machine, Assay
+ * may have to run again for longer.
+ */
 export function runInDocker(seed: number, args: readonly string[], folder = temporaryFolder()): Promise<RunRecord> {
-  return runIn('docker', seed, args, folder);
+  return runIn('docker', seed, [...args, MAY_REPEAT], folder);
 }
 
-/** The same in the simulator. */
+/** The same in the simulator, with one run. */
 export function runInSimulator(args: readonly string[], folder = temporaryFolder()): Promise<RunRecord> {
   return runIn('sim', 1, args, folder);
 }

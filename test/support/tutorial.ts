@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
-import { COMPILER_FLAGS } from './compiler-flags.js';
+import { PROGRAM_FLAGS } from './compiler-flags.js';
 import { IS_NIGHTLY } from './nightly.js';
 import { installCopy, packInto } from './packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from './program.js';
@@ -79,7 +79,10 @@ function applyDiff(text: string, diff: string): string {
 export async function shell(folder: string, commands: string): Promise<string> {
   const direct = commands
     .replace(/^npx --no assay hunt \w\S*/gm, '$& --jobs 1')
-    .replace(/^npx --no assay /gm, `node ${COMPILER_FLAGS.join(' ')} node_modules/.bin/assay `);
+    .replace(
+      /^npx --no assay /gm,
+      `node ${PROGRAM_FLAGS.map((flag) => `'${flag}'`).join(' ')} node_modules/.bin/assay `,
+    );
   const running = execa('sh', ['-c', IS_NIGHTLY ? commands : direct], {
     cwd: folder,
     reject: false,
