@@ -16,12 +16,12 @@ interface RequestFacts {
 }
 
 /**
- * Converts a node's log indexes to those of a trace. Nodes count from -1, 0 or 1, and some send a length in one field
+ * Converts a node's log indexes to Assay's. Nodes count from -1, 0 or 1, and some send a length in one field
  * and an index in another. All logs are empty when a run begins, so the first messages reveal each field's base: its
- * value for an empty log. The trace keeps the node's own indexes, unless they start at -1 or the fields disagree.
+ * value for an empty log. Assay keeps the node's own indexes, unless they start at -1 or the fields disagree.
  */
 export class IndexConverter {
-  /** The last index of an empty log, as the trace counts it. */
+  /** The last index of an empty log, as Assay counts it. */
   private origin: number | undefined;
   private readonly bases: { last?: number; previous?: number; heartbeat?: number; match?: number } = {};
   /** The highest index that a leader has sent. */
@@ -41,7 +41,7 @@ export class IndexConverter {
     this.origin = Math.max(0, base);
   }
 
-  /** The offset that converts the node's `prevLogIndex` to the trace's index. */
+  /** The offset that converts the node's `prevLogIndex` to Assay's index. */
   get shift(): number {
     return this.bases.previous === undefined ? 0 : this.empty - this.bases.previous;
   }

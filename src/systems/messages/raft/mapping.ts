@@ -1,7 +1,7 @@
 import { AssayError, messageOf, type PeerMessages, z } from 'assay/plugin';
 import { isObject } from '../../maelstrom/lines.js';
 
-/** Raft's messages, as a trace names them. */
+/** Raft's messages, as the paper names them. */
 export const MESSAGE_KINDS = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 

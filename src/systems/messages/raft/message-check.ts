@@ -38,7 +38,7 @@ export class MessageCheck {
     this.guesses = new Guesses(this.plain);
   }
 
-  /** A failure of the checker is kept for {@link conclude}, because the caller may be a node's system call. */
+  /** A failure of the judge is kept for {@link conclude}, because the caller may be a node's system call. */
   observe(traffic: Traffic, bytes = 0): void {
     if (this.failure) return;
     try {

@@ -38,7 +38,7 @@ export interface OtherType {
   hasContent: boolean;
   /** Whether a leader has sent it with what may be its commit index. */
   hasCommit?: boolean;
-  /** Whether the checker was told that it may have carried anything. */
+  /** Whether the judge was told that it may have carried anything. */
   isOpaque?: boolean;
   /** Set if two nodes have sent it in one term: "n2 in term 3". */
   rival?: string;

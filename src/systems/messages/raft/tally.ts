@@ -28,7 +28,7 @@ export class MessageCounts {
   unreadable = 0;
   /** Describes the first unreadable message, such as "message 17, a request_vote of n1: it has no term". */
   firstUnreadable = '';
-  /** Messages that were not checked, because the checker had reached its limits. */
+  /** Messages that were not checked, because the judge had reached its limits. */
   late = 0;
   /** The time of the first node restart after Raft messages were seen. */
   firstRestartUs: number | undefined;
