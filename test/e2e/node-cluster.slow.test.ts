@@ -23,10 +23,10 @@ async function expectSafeTrace(): Promise<void> {
   expect(events.filter(({ name }) => name === 'BecomeLeader').length).toBeGreaterThan(0);
   const checkers = raft.traceCheckers({ nodes, options: raft.options.parse({}), inOrder: false });
   expect(checkers.length).toBeGreaterThan(0);
-  for (const checker of checkers) {
-    for (const event of events) checker.observe(event);
+  // The checkers share one engine, so none may conclude before all have seen the events.
+  for (const event of events) for (const checker of checkers) checker.observe(event);
+  for (const checker of checkers)
     expect(await checker.conclude(10_000)).toMatchObject({ verdict: 'valid', anomalies: [] });
-  }
 }
 
 async function clusterOf(count: number): Promise<void> {
