@@ -1,7 +1,7 @@
 import type { Addressed, Rule } from '../../../spec/specification.js';
 import type { Anomaly, Checker } from '../../core/contracts/checker.js';
-import { claim, type JudgedProperty } from '../../core/contracts/property.js';
-import { OF_CLUSTER } from '../../core/contracts/property-catalogue.js';
+import { conformanceOf } from '../../core/contracts/judged-properties.js';
+import type { JudgedProperty } from '../../core/contracts/property.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -97,7 +97,7 @@ export abstract class SafetyChecker<Node, Message extends Addressed, Name extend
         const findings = this.findings();
         const facts = { ...findings.facts, ...violations.byRule() };
         // Each rule without a property of its own breaks conformance, which only `PROTOCOL-steps` confirms.
-        const properties = [...this.properties(), claim(OF_CLUSTER.conformance, 0, 'step')];
+        const properties = [...this.properties(), conformanceOf(0)];
         const unknownReasons = [
           this.engine.failure !== undefined && 'The specification failed, so the trace was not checked to its end.',
           ...findings.unknownReasons,
@@ -119,7 +119,7 @@ export abstract class SafetyChecker<Node, Message extends Addressed, Name extend
     const lacks = this.hasViolation ? `${this.name} found a violation in the same steps` : undefined;
     return [
       ...this.properties().map((each) => ({ ...each, evidence: { ...each.evidence, count: 0 }, lacks: undefined })),
-      { ...claim(OF_CLUSTER.conformance, steps, 'step'), lacks },
+      { ...conformanceOf(steps), lacks },
     ];
   }
 

@@ -55,7 +55,7 @@ export function isolationAt(level: string): Property {
 
 /** Stands for each rule of a specification that has no property of its own. */
 export function conformanceOf(steps: number): JudgedProperty {
-  return claim(OF_CLUSTER.conformance, steps, 'step');
+  return { ...OF_CLUSTER.conformance, evidence: { count: steps, unit: 'step' } };
 }
 
 /** For a check of messages. Its warnings are about other rules than those of the properties. */

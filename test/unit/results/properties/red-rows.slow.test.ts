@@ -38,6 +38,11 @@ describe.each(CASES)('the row of $property.name', ({ property: { name }, broken,
 });
 
 describe('a tick is earned', () => {
+  it('a single node earns none for conformance, and the row says why', async () => {
+    const run = await simulated('raft', 'none', { nodes: 1, timeLimitMs: 500 })();
+    expect(rowsOf(run)['Conformance to the spec']).toMatch(/^unchecked: .*a single node receives no message/);
+  });
+
   it('a run without faults confirms nothing about faults or later leaders', async () => {
     const run = await simulated('raft', 'none', { nodes: 3, timeLimitMs: 8000, rate: 10, operationTimeoutMs: 1000 })();
     expect(run.checks.find(({ checker }) => checker === 'steady-service')?.caveat).toBeUndefined();
