@@ -39,7 +39,7 @@ describe.each(CASES)('the row of $property.name', ({ property: { name }, broken,
 
 describe('a tick is earned', () => {
   it('a single node earns none for conformance, and the row says why', async () => {
-    const run = await simulated('raft', 'none', { nodes: 1, timeLimitMs: 500 })();
+    const run = await simulated('raft', 'none', { nodes: 1 })();
     expect(rowsOf(run)['Conformance to the spec']).toMatch(/^unchecked: .*a single node receives no message/);
   });
 
