@@ -77,6 +77,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
   private current: FollowedNode<Node, Message, Shared> | undefined;
   private nowUs: Micros = 0;
   private isFinished = false;
+  private source: string | undefined;
 
   constructor(private readonly options: EngineOptions<Node, Message, Shared>) {
     const { nodes: ids, mapping, inOrder = false, reader = new TraceReader(ids), written, safety } = options;
@@ -104,7 +105,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     if (safety) safety.engine = this;
   }
 
-  observe(observed: RunEvent): void {
+  /** @param through the checker that got the event. If two share the engine, it listens to the first that gets any. */
+  observe(observed: RunEvent, through?: string): void {
+    this.source ??= through;
+    if (through !== this.source) return;
     const { reader, mapping } = this;
     const event = reader.read(observed);
     if (event === undefined) return;

@@ -2,7 +2,7 @@ import type { Addressed, Rule } from '../../../spec/specification.js';
 import type { Anomaly, Checker } from '../../core/contracts/checker.js';
 import { conformanceOf } from '../../core/contracts/judged-properties.js';
 import type { JudgedProperty } from '../../core/contracts/property.js';
-import type { FaultEvent } from '../../core/history/events.js';
+import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
@@ -17,6 +17,7 @@ export interface WatchedEngine<Node, Message extends Addressed> {
   readonly refusals: RefusedSteps<Node, Message>;
   readonly events: number;
   readonly failure: string | undefined;
+  observe(event: RunEvent, through: string): void;
   finish(): void;
 }
 
@@ -82,14 +83,13 @@ export abstract class SafetyChecker<Node, Message extends Addressed, Name extend
   protected abstract mistakesIn(refusal: RefusedStep<Node>, node: WatchedNode<Node, Message>): Mistake<Name>[];
   protected abstract findings(): SafetyFindings;
 
-  /** The engine gets the events, through `PROTOCOL-steps`. */
   checker(): Checker {
     return {
       name: this.name,
       reads: 'trace',
       class: 'safety',
       hasViolation: () => this.hasViolation,
-      observe() {},
+      observe: (event) => this.engine.observe(event, this.name),
       afterFault: (event) => this.afterFault?.(event),
       conclude: () => {
         this.engine.finish();

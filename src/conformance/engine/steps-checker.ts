@@ -40,7 +40,7 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
     reads: 'trace',
     class: 'safety',
     hasViolation: () => engine.refusals.total > 0 || engine.invariants.violations.total > 0,
-    observe: (event) => engine.observe(event),
+    observe: (event) => engine.observe(event, options.name),
     afterFault: ({ timeUs }) => engine.schedule.afterFault(timeUs),
     conclude() {
       engine.finish();

@@ -29,7 +29,7 @@ export interface PbftCheckSettings {
 export function pbftCheckers(
   { nodes, inOrder, virtualTime, oneClock }: Omit<TraceContext<unknown>, 'options'> & { readonly oneClock?: boolean },
   { authentication, logWindow, checkpointInterval, statusMs, viewChangeTimeoutMs }: PbftCheckSettings,
-): Checker[] {
+): [safety: Checker, steps: Checker] {
   const isReference = inOrder && statusMs !== undefined;
   const context = { nodes, inOrder, oneClock, authentication, logWindow, checkpointInterval, statusMs, isReference };
   const timers = isReference && virtualTime ? { viewChangeTimeoutMs } : {};

@@ -7,7 +7,6 @@ import { type NodeId, nodeIds } from '../../../src/core/kernel/ids.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { Keyring } from '../../../src/core/ports/keys.js';
 import { BEHAVIOURS } from '../../../src/core/ports/traitors.js';
-import { safetyOf } from '../../support/safety.js';
 import { type Asked, PbftWorld } from '../../unit/consensus/pbft/world.js';
 
 /** Steps of a replica for one batch, in the order of the protocol. */
@@ -40,7 +39,7 @@ export class Interpreter {
   private happened: string[] = [];
   /** The replicas that reached each phase, by batch (its view, sequence number and requests). */
   private phases = new Map<string, Map<Phase, NodeId[]>>();
-  private checker = safetyOf(pbftCheckers({ nodes: this.world.ids, inOrder: true }, { authentication: 'signatures' }));
+  private checker = pbftCheckers({ nodes: this.world.ids, inOrder: true }, { authentication: 'signatures' })[0];
 
   execute(command: string): Promise<string> | string {
     this.happened = [];
@@ -75,7 +74,7 @@ export class Interpreter {
     if (authentication === undefined) throw new Error(`unknown authentication "${mode}"`);
     const random = new Random(size);
     const ids = nodeIds(size);
-    this.checker = safetyOf(pbftCheckers({ nodes: ids, inOrder: true }, { authentication }));
+    this.checker = pbftCheckers({ nodes: ids, inOrder: true }, { authentication })[0];
     this.world = new PbftWorld({
       size,
       seed: size,

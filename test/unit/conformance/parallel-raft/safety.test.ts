@@ -1,14 +1,13 @@
 import { expect, it } from 'vitest';
 import { parallelRaftCheckers } from '../../../../src/conformance/parallel-raft/checkers.js';
 import type { BuiltInStep } from '../../../../src/core/history/trace.js';
-import { safetyOf } from '../../../support/safety.js';
 
 function start(snapshotIndex: number): BuiltInStep {
   return { name: 'StartNode', term: 1, votedFor: null, mergeTerm: 1, snapshotIndex, entries: [], stateHash: 0 };
 }
 
 async function violationsOf(...steps: BuiltInStep[]): Promise<string[]> {
-  const checker = safetyOf(parallelRaftCheckers({ nodes: ['n1', 'n2'], inOrder: true }, { lookBehind: 4 }));
+  const checker = parallelRaftCheckers({ nodes: ['n1', 'n2'], inOrder: true }, { lookBehind: 4 })[0];
   for (const [timeUs, step] of steps.entries()) checker.observe({ kind: 'trace', timeUs, node: 'n1', ...step });
   return (await checker.conclude(1000)).anomalies.map(({ title }) => title);
 }

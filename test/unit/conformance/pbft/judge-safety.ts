@@ -2,7 +2,6 @@ import { expect } from 'vitest';
 import { pbftCheckers } from '../../../../src/conformance/pbft/checkers.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
-import { safetyOf } from '../../../support/safety.js';
 import { eventsOf, type Line, NODES, nodeByNode, orders, STARTS, WINDOW } from './trace.js';
 
 const SETTINGS = { authentication: 'signatures', logWindow: WINDOW } as const;
@@ -12,7 +11,7 @@ export async function judgeEvents(
   inOrder: boolean,
   nodes: readonly string[] = NODES,
 ): Promise<CheckResult> {
-  const checker = safetyOf(pbftCheckers({ nodes, inOrder }, SETTINGS));
+  const checker = pbftCheckers({ nodes, inOrder }, SETTINGS)[0];
   for (const event of events) checker.observe(event);
   return checker.conclude(1000);
 }

@@ -1,7 +1,6 @@
 import { raftCheckers } from '../../../../src/conformance/raft/checkers.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RaftStep, TraceEvent } from '../../../../src/core/history/trace.js';
-import { safetyOf } from '../../../support/safety.js';
 
 /** A step of a node. Its time follows from its position in the trace. */
 export type Line = readonly [node: string, step: RaftStep];
@@ -104,7 +103,7 @@ export const PROLOGUE: readonly Line[] = [
 
 export async function judge(lines: readonly Line[], stickToLeaderUs?: number): Promise<CheckResult> {
   const settings = { preVote: false, stickToLeader: true, stickToLeaderUs };
-  const checker = safetyOf(raftCheckers({ nodes: NODES, inOrder: true, steadyClocks: true }, settings));
+  const checker = raftCheckers({ nodes: NODES, inOrder: true, steadyClocks: true }, settings)[0];
   lines.forEach(([node, step], index) => {
     checker.observe({ ...step, kind: 'trace', timeUs: index * 1000, node } as TraceEvent);
   });
