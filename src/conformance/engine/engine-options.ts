@@ -3,7 +3,7 @@ import type { Addressed, Step } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { TraceReader } from '../trace-reader.js';
-import type { FollowedNode } from './followed-node.js';
+import type { EventHooks } from './event-hooks.js';
 import type { EventLocator } from './refusals.js';
 import type { SafetyChecker } from './safety-checker.js';
 
@@ -41,19 +41,6 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   /** A watcher that is also told of refused steps and violated invariants. */
   readonly safety?: SafetyChecker<Node, Message> | undefined;
 }
-
-/** Callbacks before and after each event. They find the event in `node.current`. */
-export interface EventHooks<Node, Message extends Addressed> {
-  beforeEvent(node: WatchedNode<Node, Message>): void;
-  afterEvent(node: WatchedNode<Node, Message>): void;
-}
-
-export type WatchedNode<Node, Message extends Addressed> = Readonly<
-  Pick<
-    FollowedNode<Node, Message, unknown>,
-    'self' | 'state' | 'current' | 'eventNumber' | 'starts' | 'isTraitor' | 'received' | 'shown'
-  >
->;
 
 export interface WrittenTrace {
   readonly placeOf: EventLocator;

@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { type TraceFindings, verdictOnTrace } from '../verdict.js';
 import { ViolationCollector } from '../violations.js';
-import type { EventHooks, WatchedNode } from './engine-options.js';
+import type { EventHooks, WatchedNode } from './event-hooks.js';
 import { type RefusedStep, type RefusedSteps, ruleInWords } from './refusals.js';
 
 /** The part of the engine that a {@link SafetyChecker} reads. */

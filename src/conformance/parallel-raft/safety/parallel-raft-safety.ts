@@ -5,7 +5,7 @@ import type { JudgedProperty } from '../../../core/contracts/property.js';
 import { parallelRaftProperties } from '../../../core/contracts/trace-properties.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import type { WatchedNode } from '../../engine/engine-options.js';
+import type { WatchedNode } from '../../engine/event-hooks.js';
 import type { RefusedStep } from '../../engine/refusals.js';
 import { type Mistake, SafetyChecker, type SafetyFindings } from '../../engine/safety-checker.js';
 import { missingStartsReason } from '../../verdict.js';

@@ -4,7 +4,7 @@ import type { Rule } from '../../../../spec/specification.js';
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import type { WatchedNode } from '../../engine/engine-options.js';
+import type { WatchedNode } from '../../engine/event-hooks.js';
 import { ruleInWords } from '../../engine/refusals.js';
 import { TimingFindings } from '../../timing-findings.js';
 import { ViolationCollector } from '../../violations.js';

@@ -1,7 +1,7 @@
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
 import type { Replica } from '../../../../spec/pbft/replica.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import type { EventHooks } from '../../engine/engine-options.js';
+import type { EventHooks } from '../../engine/event-hooks.js';
 import type { Mailbox } from '../network/mailbox.js';
 import type { PbftCoverage } from '../reach/coverage.js';
 import type { DutyChecker, WatchedReplica } from './duties.js';

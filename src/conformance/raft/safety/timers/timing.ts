@@ -2,7 +2,7 @@ import type { RaftMessage } from '../../../../../spec/raft/messages.js';
 import type { Server } from '../../../../../spec/raft/server.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Micros } from '../../../../core/kernel/units.js';
-import type { WatchedNode } from '../../../engine/engine-options.js';
+import type { WatchedNode } from '../../../engine/event-hooks.js';
 import type { MeasuredSpan } from '../../../timing-findings.js';
 import type { RaftRule } from '../rules.js';
 
