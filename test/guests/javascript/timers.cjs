@@ -55,6 +55,14 @@ async function main() {
     throw new Error('in a tick');
   });
   await timers.setTimeout(1);
+  const shared = new Error('in two ticks');
+  process.on('uncaughtException', (error) => log('caught', error.message));
+  for (const error of [shared, shared])
+    process.nextTick(() => {
+      throw error;
+    });
+  await timers.setTimeout(1);
+  process.removeAllListeners('uncaughtException');
   Promise.reject(new Error('alone'));
 }
 

@@ -1,3 +1,4 @@
+import { versions } from 'node:process';
 import { setImmediate } from 'node:timers';
 import { inspect } from 'node:util';
 import type { Channel } from '../../threads/channel.js';
@@ -15,6 +16,9 @@ import { SyscallClient, UnsupportedFeature } from './system.js';
 /** Node's exit code if the main module awaits a promise that never settles. */
 const UNSETTLED = 13;
 
+/** Node 24 reports an error twice if a worker's tick or microtask has thrown it. In Node 20, a second report is a second throw. */
+const MAY_REPORT_TWICE = Number.parseInt(versions.node, 10) > 20;
+
 const NEEDS_NATIVE = 'needs a native module, which the simulator cannot load';
 
 /** Plays the role of Node for one process: it runs the main module and the event loop, and ends the process. */
@@ -26,7 +30,7 @@ export class Runtime {
   private readonly process: GuestProcess;
   /** Node stops draining its ticks when one throws. The rest must not run in the worker's next process. */
   private mayHaveTicks = false;
-  /** What has just reached the worker uncaught. Node 24 reports an error twice if a tick has thrown it. */
+  /** What has just reached the worker uncaught. */
   private escaped: { readonly error: unknown } | undefined;
 
   constructor(channel: Channel, first: SyscallReply, compiled: CompiledProgram) {
@@ -62,7 +66,7 @@ export class Runtime {
 
   /** Takes an error that a tick or a microtask has thrown. */
   escape(error: unknown): void {
-    const isEcho = this.escaped !== undefined && Object.is(this.escaped.error, error);
+    const isEcho = MAY_REPORT_TWICE && this.escaped !== undefined && Object.is(this.escaped.error, error);
     this.escaped = isEcho ? undefined : { error };
     if (!isEcho) this.uncaught(error);
   }
