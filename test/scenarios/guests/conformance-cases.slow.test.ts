@@ -29,6 +29,7 @@ const SAMPLE = [
   ['paper', 'deposed-leader'],
   ['paper', 'late-vote-request-at-follower'],
   ['paper', 'overwritten-change'],
+  ['paper', 'interrupted-snapshot'],
   ['etcd', 'truncation-during-sync'],
   ['etcd', 'read-at-slow-leader'],
   ['etcd', 'leaving-leader-after-joint'],
@@ -40,13 +41,7 @@ const SAMPLE = [
   ['leases', 'retry-after-snapshot'],
   ['leases', 'old-snapshot'],
   ['etcd', 'vote-of-promoted-node'],
-] as const;
-
-/** With their mistakes, these cells take minutes of the nodes' time, or are among the mistakes of another test. */
-const COSTLY_SAMPLE = [
-  ['paper', 'interrupted-snapshot'],
   ['etcd', 'return-by-snapshot'],
-  ['etcd', 'figure-8'],
 ] as const;
 
 /** The results of seeds up to the first with the wanted one, so that no test needs a lucky seed. A correct server has no violation. */
@@ -72,15 +67,13 @@ async function expectCaught(played: ConformanceCase, design: Design, mistake: st
 
 describe.skipIf(cannotRun)('a server that only its messages and clients show', () => {
   it('fails no case if it is correct, and passes nine in ten', async () => {
-    // The first cases are the cheapest, so this takes some of each cost.
-    const cases = CONFORMANCE_CASES.filter((_, index) => index % sized(4, 1) === 0);
-    let open = cases;
-    for (let seed = 1; seed <= 3 && open.length > 0.1 * cases.length; seed++) {
+    let open = CONFORMANCE_CASES;
+    for (let seed = 1; seed <= 3 && open.length > 0.1 * CONFORMANCE_CASES.length; seed++) {
       const { rows, violations } = await playCases(open, designNamed('etcd'), 'none', seed);
       expect(violations).toEqual([]);
       open = rows.filter(({ result }) => result !== 'passed').map(({ name }) => caseNamed(name));
     }
-    expect(open.length).toBeLessThanOrEqual(0.1 * cases.length);
+    expect(open.length).toBeLessThanOrEqual(0.1 * CONFORMANCE_CASES.length);
   });
 
   it.each([
@@ -150,11 +143,7 @@ describe.skipIf(cannotRun)('a server that only its messages and clients show', (
     });
   });
 
-  it.each(sized(COSTLY_SAMPLE.slice(0, 2), []))('of the design %s passes the case %s', async (design, name) => {
-    expect(await resultsUntil('passed', [[caseNamed(name)], designNamed(design), 'none'])).toContain('passed');
-  });
-
-  it.each([...SAMPLE, ...sized([], [...COSTLY_SAMPLE])])(
+  it.each([...SAMPLE, ...sized([], [['etcd', 'figure-8'] as const])])(
     'of the design %s fails the case %s with its mistake, and passes it without',
     async (design, name) => {
       const [own, played] = [designNamed(design), caseNamed(name)];
