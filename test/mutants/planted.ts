@@ -39,7 +39,7 @@ const FAULTS: readonly (readonly [file: string, text: string])[] = [
   ['conformance/tla/warnings.ts', 'if (unknownReason !== undefined) reasons.add(unk'],
   ['checkers/linearizability-checker/register/zones.ts', 'if (cluster >= this.value.length || value >= thi'],
   ['guests/linux/places/rust/first-polls.ts', 'if (steps === 0 || (next.length < 2 && !compares'],
-  ['campaign/runs/perform-request.ts', 'if (run.isStored) deleteResult(given.store, run.'],
+  ['campaign/runs/perform-request.ts', 'if (run.isStored) deleteResult(given.store, run.record.id);\n    limits'],
   ['run/ending/quiescence.ts', "if (run.plugins.hasThrownIn('status')) return 't"],
   ['backends/sim/hosted-node.ts', 'if (this.host) return;'],
   ['conformance/raft/safety/timers/timers.ts', 'if (this.leadership?.term === event.term && even'],

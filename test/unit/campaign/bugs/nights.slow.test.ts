@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { StoredCampaign } from '../../../../src/campaign/runs/environment.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
@@ -169,8 +169,9 @@ const STEPS = [
 ];
 
 it('over any nights, also with a damaged memory, no unaccepted violation exits with 0, no bug that is there is fixed, and a fix ends green', async () => {
-  // Each campaign would ask git.
-  vi.stubEnv('ASSAY_COMMIT', 'abcdef0');
+  // Each campaign would ask git. `mutants:verdict` runs this file without vitest, where `vi.stubEnv` throws.
+  process.env.ASSAY_COMMIT = 'abcdef0';
+  onTestFinished(() => void delete process.env.ASSAY_COMMIT);
   const environment = await smallEnvironment();
   let projects = 0;
   const property = fc.asyncProperty(

@@ -89,7 +89,8 @@ describe("a hunt's memory", () => {
       });
       return Buffer.byteLength(memoryText(nights.memory));
     });
-    expect(Math.max(...sizes)).toSatisfy((bytes: number) => bytes > 1_700_000 && bytes < 2_000_000);
+    expect(Math.max(...sizes)).toBeGreaterThan(1_700_000);
+    expect(Math.max(...sizes)).toBeLessThan(2_000_000);
     // What is oldest has made way.
     const remembered = new Remembered(nights.memory);
     expect([0, 4].map((night) => remembered.hasReached(pointOfFunction(`function ${night} 1`)))).toEqual([false, true]);
