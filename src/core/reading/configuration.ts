@@ -21,7 +21,7 @@ export function parseConfiguration(path: string, content: string): unknown {
   if (/\.ya?ml(\.\w+)?$/.test(path)) return parsed(parseYaml) ?? parseLines(text);
   if (/\.toml(\.\w+)?$/.test(path)) return parsed(parseToml) ?? parseLines(text);
   if (/\.json[c5]?$/.test(path) || /^\s*(\{|\[\s*[{"])/.test(text)) return parsed(parseJson);
-  if (/^\s*<[?!\w]/.test(text)) return parseXml(text);
+  if (/^\s*<[?!\w]/.test(text)) return spellingsOfXml(text).map(parseXml);
   // Such a name says nothing about the format: `mongod.conf` is YAML, and `influxdb.conf` TOML.
   const isYaml = /^[\w.-]+:(\s|$)/m.test(text) && !text.startsWith('#!');
   if (CONFIGURATION.test(path)) return [parseLines(text), isYaml ? parsed(parseYaml) : parsed(parseToml)];
@@ -60,6 +60,23 @@ function parseLines(text: string): unknown {
       const value = /^(["'])(.*)\1/.exec(rest)?.[2] ?? rest.replace(/\s[#;].*/, '').trim();
       return name === undefined ? [] : [{ [section]: { [name]: value } }];
     });
+}
+
+/** CDATA, a comment or declaration, a `<` that begins no tag, and a `&` with the entity that it may begin. */
+const XML_MARKUP =
+  /(<!\[CDATA\[.*?\]\]>)|(<!--.*?-->|<[?!][^<>]*>)|<(?!\/?[^\s<>/"'](?:[^<>"']|"[^"]*"|'[^']*')*>)|&(#?\w+;)?/gs;
+
+/**
+ * The text as its program reads it, and one that keeps its entities as they are spelled. Stray markup is escaped in both,
+ * because a parser would lose what follows it.
+ */
+function spellingsOfXml(text: string): string[] {
+  const escaped = (keepsEntities: boolean): string =>
+    text.replace(XML_MARKUP, (found: string, literal?: string, remark?: string, entity = '') => {
+      if (literal || remark) return literal ?? '';
+      return found === '<' ? '&lt;' : entity && !keepsEntities ? found : `&amp;${entity}`;
+    });
+  return [...new Set([escaped(false), escaped(true)])];
 }
 
 type XmlElement = [fields: Record<string, string>, ...children: unknown[]];

@@ -300,6 +300,9 @@ describe('configuration', () => {
     ['a.xml', '<c><property><value>%</value><name>db.password</name></property></c>'],
     ['a.xml', '<c><add value="%" key="Password"/></c>'],
     ['a.xml', '<?xml version="1.0"?><!DOCTYPE c><c><b>R & D</x></b><passwords><item>%'],
+    ['a.xml', '<c><db url="x?a&"/><add value="%" key="Password"/></c>'],
+    ['a.xml', '<c>{{ if a<b }}<passwords><item>%</item></passwords></c>'],
+    ['a.xml', '<c><!-- a ---><![CDATA[ <?open><add value="%" key="Password"/></c>'],
     ['a.yaml', 'password: ${DB_PASSWORD:-%}'],
     ['secrets.yaml', 'db: %'],
     ['.env', 'PORT=8080\nexport DB_PASSWORD=%'],
@@ -310,9 +313,9 @@ describe('configuration', () => {
     expect(secretKindOf(`/${name}`, [text])).toBeDefined();
   });
 
-  it('in XML has the secret that the program reads, without escapes', () => {
+  it('in XML has the secret as the program reads it, and as it is spelled', () => {
     const text = '<c><passwords><item>salt &amp; pepper&#33;</item></passwords></c>';
-    expect(secretsOfFile('/a.xml', text)).toContain('salt & pepper!');
+    expect(secretsOfFile('/a.xml', text)).toEqual(expect.arrayContaining(['salt & pepper!', 'salt &amp; pepper&#33;']));
   });
 
   it('may have a secret as a key', () => {
