@@ -302,6 +302,8 @@ export type EarlyEnd = z.infer<typeof cutSchema>;
 
 export const runRecordSchema = z.object({
   format: z.literal(FORMATS.run),
+  /** The format of the file, if the record was upgraded from it. The run's other files are as old. */
+  upgradedFrom: z.number().int().optional(),
   id: z.string(),
   /** The id of the campaign that made the run. Absent in a shard. */
   campaign: z.string().optional(),

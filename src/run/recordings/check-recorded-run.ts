@@ -84,7 +84,9 @@ export async function checkRecordedRun(
       assertions.observe(event);
       yield [event];
     }
-    if (needsTrace && hasTrace) yield* withoutLostSnapshotSizes(batchesOf(traceFile));
+    if (!needsTrace || !hasTrace) return;
+    const trace = batchesOf(traceFile);
+    yield* record.upgradedFrom === 1 ? withoutLostSnapshotSizes(trace) : trace;
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const judged = await checkEvents(recorded(), judging, budgetMs);
@@ -130,8 +132,8 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
 }
 
 /**
- * The stored result of the same checker, if it found a violation after the history ended. Older releases queried the
- * cluster after the run without storing those events, so such a violation cannot be found again.
+ * The stored result of the same checker, if it found a violation after the history ended. Without the events of the last
+ * phase, such a violation cannot be found again.
  */
 function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckResult): CheckResult | undefined {
   if (judged.verdict === 'invalid') return undefined;

@@ -5,7 +5,7 @@ import type { RunEvent } from '../../core/history/events.js';
 const LEAST_SNAPSHOT = 20;
 
 /**
- * Earlier releases stored a Docker run's snapshot of 604 characters as "14 characters", the length of its placeholder. The
+ * Format 1 may have stored a Docker run's snapshot of 604 characters as "14 characters", the length of its placeholder. The
  * answers in such a trace get the offset 0, which the checks do not compare with the snapshot's end.
  */
 export async function* withoutLostSnapshotSizes(

@@ -41,7 +41,7 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   // Claim virtual time only if the history exists. The checkers then judge the nodes' timers, and need the history to
   // know which faults disturbed them.
   const virtualTime = record.virtualTime === true && existsSync(history);
-  const memberChanges = record.memberChanges ?? (await olderChanges(history, record, nodes, system));
+  const memberChanges = record.memberChanges ?? (await changesInFormat1(history, record, nodes, system));
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
   const traceCheckers = system.traceCheckers({
     ...context,
@@ -60,15 +60,15 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   };
 }
 
-/** The changes of members in a run of an older release. If its history is gone, they are all that its removals can have done. */
-async function olderChanges(
+/** Format 1 may not have recorded the changes of members. If the history is gone, they are all that its removals can have done. */
+async function changesInFormat1(
   history: string,
-  { counts }: RunRecord,
+  { counts, upgradedFrom }: RunRecord,
   nodes: readonly NodeId[],
   system: System,
 ): Promise<MemberChanges | undefined> {
   const removals = counts.faults['remove-member']?.injected;
-  if (removals === undefined) return undefined;
+  if (upgradedFrom !== 1 || removals === undefined) return undefined;
   if (!existsSync(history)) {
     const wipes = nodes.flatMap((node) => Array.from({ length: removals }, () => ({ node, timeUs: 0 })));
     return { firstUs: 0, fewestVoters: 1, wipes };

@@ -31,11 +31,14 @@ describe('a trace that is written twice, as one from Docker is,', () => {
     expect(lines.filter((line) => encodeTraceEvent(JSON.parse(line)) !== line)).toEqual([]);
   });
 
-  it('is valid as earlier releases stored it, with the size of the size, but not with any other size', async () => {
+  it('is valid as format 1 stored it, with the size of the size, but not with any other size', async () => {
     const { folder, trace, rewrite } = await withSnapshots('raft');
     const sized = (size: (text: string) => number) =>
       trace.replace(/(?<="data":")\d+ characters/g, (text) => `${size(text)} characters`);
     rewrite(sized((text) => text.length));
+    expect((await check(folder)).verdict).toBe('invalid');
+    const record = join(folder, 'run.json');
+    writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), format: 1 }));
     expect((await check(folder)).verdict).toBe('valid');
     rewrite(sized((text) => Number.parseInt(text, 10) + 1));
     expect((await check(folder)).verdict).toBe('invalid');

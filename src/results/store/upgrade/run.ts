@@ -17,6 +17,7 @@ function fromFormat1(run: z.infer<typeof format1Schema>): RunRecord {
   return {
     ...run,
     format: FORMATS.run,
+    upgradedFrom: run.format,
     checks: run.checks
       .map(withCaveat)
       .map(withLacks)
