@@ -32,7 +32,7 @@ describe("the manual's path from a specification", () => {
     expect(await shell(folder, 'npx --no assay hunt paxos --runs 1000 --seed 2')).toMatch(/^valid: no violation/m);
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     const types = await execa(
-      join(PACKAGE_ROOT, 'node_modules/.bin/tsc'),
+      join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc'),
       '--noEmit --strict --skipLibCheck --module nodenext --target es2023 systems/paxos.ts workloads/propose.ts'.split(
         ' ',
       ),
