@@ -10,11 +10,13 @@ import { type TraceFindings, verdictOnTrace } from '../verdict.js';
 import { ViolationCollector } from '../violations.js';
 import type { EventHooks, WatchedNode } from './event-hooks.js';
 import { type RefusedStep, type RefusedSteps, ruleInWords } from './refusals.js';
+import type { SentMessages } from './sent-messages.js';
 
 /** The part of the engine that a {@link SafetyChecker} reads. */
 export interface WatchedEngine<Node, Message extends Addressed> {
   readonly nodes: readonly WatchedNode<Node, Message>[];
   readonly refusals: RefusedSteps<Node, Message>;
+  readonly sent: Pick<SentMessages<Message>, 'has'>;
   readonly events: number;
   readonly failure: string | undefined;
   observe(event: RunEvent, through: string): void;
@@ -130,6 +132,12 @@ export abstract class SafetyChecker<Node, Message extends Addressed, Name extend
   /** The nodes whose start is not in the trace. */
   protected get silent(): NodeId[] {
     return this.ids.filter((_, self) => this.engine.nodes[self]?.starts === 0 && !this.engine.nodes[self].isTraitor);
+  }
+
+  /** Whether a trace that is out of order may lack what this node did before that time, because it was killed. */
+  mayLackEvents(self: number, timeUs: Micros): boolean {
+    const { starts, current } = this.engine.nodes[self] as WatchedNode<Node, Message>;
+    return starts !== 1 || current.timeUs <= timeUs;
   }
 
   protected get restarts(): number {

@@ -61,8 +61,8 @@ export class CheckpointChecker {
     for (const [reliance, checkpoint] of this.pending) {
       // A replica may have taken the checkpoint in events that are missing from its trace.
       const isUnseen = this.safety.engine.nodes.some(
-        ({ self, isTraitor, starts, current }) =>
-          !isTraitor && !checkpoint.holders.has(self) && (starts !== 1 || current.timeUs <= reliance.timeUs),
+        ({ self, isTraitor }) =>
+          !isTraitor && !checkpoint.holders.has(self) && this.safety.mayLackEvents(self, reliance.timeUs),
       );
       if (!isUnseen && !this.isStable(reliance, checkpoint)) this.refute(reliance, checkpoint);
     }

@@ -1,12 +1,13 @@
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
-import { quorumsOf } from '../../../../spec/pbft/quorums.js';
+import { primaryOf, quorumsOf } from '../../../../spec/pbft/quorums.js';
 import { provedBy, type Replica } from '../../../../spec/pbft/replica.js';
 import type { JudgedProperty } from '../../../core/contracts/property.js';
+import { OF_PBFT } from '../../../core/contracts/property-catalogue.js';
 import { pbftProperties } from '../../../core/contracts/trace-properties.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { RECEIVED_WAS_SENT } from '../../engine/receipts.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { RefusedStep } from '../../engine/refusals.js';
 import { type Breach, type Mistake, SafetyChecker, type SafetyFindings } from '../../engine/safety-checker.js';
 import { missingStartsReason } from '../../verdict.js';
@@ -14,6 +15,7 @@ import { type Witness, Witnesses } from '../../witnesses.js';
 import { withShortDigests } from '../digest-words.js';
 import type { WatchedReplica } from '../duties/duties.js';
 import type { Mailbox } from '../network/mailbox.js';
+import { hashOf, toSpecDigest } from '../network/messages.js';
 import { CheckpointChecker } from './checkpoints.js';
 import { pbftMistakes } from './mistakes.js';
 import { RequestChecker } from './requests.js';
@@ -24,6 +26,16 @@ interface Agreed extends Witness {
   readonly value: string | number;
   readonly how: string;
 }
+
+/** For each step that counts votes: their type, and the rule that a forged one breaks. */
+const VOTES = {
+  Prepared: ['Prepare', 'QuorumAuth'],
+  CommittedLocal: ['Commit', 'CommitAuthentic'],
+  LearnDecision: ['Decided', 'DecisionAuthentic'],
+} as const;
+
+/** How many votes that seem to be forged are kept. */
+const KEPT = 1 << 14;
 
 /**
  * PBFT's invariants over the honest replicas, and the rules that they depend on. The specification forgets what a stable
@@ -37,29 +49,39 @@ export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> 
   private readonly states = new Witnesses<Agreed>();
   private readonly checkpoints: CheckpointChecker;
   private readonly prepared = new Witnesses<Witness & Pick<Replica, 'view' | 'starts'> & { readonly digest: string }>();
-  /** The votes that replicas received although their authors never sent them. */
-  private readonly forged = new Set<string>();
+  /** The messages that arrived before an honest author had sent them, each as its hash XOR its receiver. */
+  private readonly unsent = new Set<number>();
+  /** The steps that counted them. If events are not in order, the sends and the traitors are known only at the end. */
+  private readonly suspected: { hash: number; from: number; breach: Breach<SafetyRule> & { timeUs: Micros } }[] = [];
   private provedBefore = 0;
   private readonly counts = { messages: 0, executed: 0, 'views entered': 0, 'checkpoints found stable': 0 };
 
-  constructor(nodes: readonly NodeId[], inOrder: boolean) {
+  constructor(
+    nodes: readonly NodeId[],
+    private readonly inOrder: boolean,
+  ) {
     super('pbft-safety', nodes, SAFETY_RULES);
     this.checkpoints = new CheckpointChecker(this, inOrder);
   }
 
   override finish(): void {
     this.checkpoints.finish();
+    const { sent, nodes } = this.engine;
+    for (const { hash, from, breach } of this.suspected)
+      if (!sent.has(hash) && !nodes[from]?.isTraitor && !this.mayLackEvents(from, breach.timeUs)) this.report(breach);
   }
 
   override report(breach: Breach<SafetyRule>): void {
     super.report({ ...breach, title: withShortDigests(breach.title), story: breach.story.map(withShortDigests) });
   }
 
-  /** After a refused step, a replica may have replaced a certificate that it did have when the request committed. */
+  /**
+   * After a refused step, a replica may have replaced a certificate that it did have when the request committed. And
+   * the votes that the specification sends for such a step are not the replica's.
+   */
   override awaits(invariant: string, of: 'state' | 'step'): boolean {
-    return (
-      (invariant !== 'CommittedImpliesPrepared' || this.engine.refusals.total === 0) && super.awaits(invariant, of)
-    );
+    const needsLegalSteps = invariant === 'CommittedImpliesPrepared' || invariant === 'NoVoteAfterViewChange';
+    return (!needsLegalSteps || this.engine.refusals.total === 0) && super.awaits(invariant, of);
   }
 
   beforeEvent({ state }: WatchedReplica): void {
@@ -78,6 +100,7 @@ export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> 
       case 'Send':
       case 'Receive':
         counts.messages++;
+        if (message && event.name === 'Receive') this.received(message, node.current.digest);
         if (message?.type === 'Other' && message.kind === 'StableProof' && provedBy(state) > this.provedBefore) {
           const { digest } = event.message as { readonly digest: string };
           checkpoints.relies(self, provedBy(state), digest, 'accepted a proof of checkpoint', 'InstallStable');
@@ -96,6 +119,7 @@ export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> 
         this.decided(self, event, 'committed');
         break;
       case 'LearnDecision':
+        this.checkVotes(self, event);
         this.decided(self, event, 'learnt');
         break;
       case 'Execute':
@@ -198,33 +222,50 @@ export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> 
     }
   }
 
-  /** Names the step that counts a forged vote. The specification has refused the vote's receipt. */
-  private checkVotes(self: number, event: PbftStep & { name: 'Prepared' | 'CommittedLocal' }): void {
-    if (this.forged.size === 0) return;
-    const { view, sequence, digest, by } = event;
-    const type = event.name === 'Prepared' ? 'Prepare' : 'Commit';
+  /** Finds the forged votes that a step counts. A replica may receive such votes, as long as it ignores them. */
+  private checkVotes(self: number, event: PbftStep & { name: keyof typeof VOTES }): void {
+    if (this.unsent.size === 0) return;
+    const { sequence, digest, by } = event;
+    const view = 'view' in event ? event.view : undefined;
+    const [ofBackups, rule] = VOTES[event.name];
     for (const id of by) {
       const from = this.ids.indexOf(id);
-      if (!this.forged.has([type, from, self, view, sequence, digest].join())) continue;
-      const vote = `${type.toUpperCase()} from ${id} for sequence number ${sequence} in view ${view}`;
-      const title = `${this.ids[self]} counts a ${vote}, which ${id} had not sent`;
-      const story = [
-        this.told({ self, timeUs: this.nowUs }, `counted a ${vote} with digest ${digest}`),
-        `${id} is honest, and had not sent that vote when it arrived.`,
-      ];
-      this.report({ rule: type === 'Prepare' ? 'QuorumAuth' : 'CommitAuthentic', title, nodes: [self, from], story });
+      const isProposal = ofBackups === 'Prepare' && from === primaryOf(view ?? 0, this.ids.length);
+      const type = isProposal ? 'PrePrepare' : ofBackups;
+      const hash = hashOf({ from, to: self, type, view, sequence, digest: toSpecDigest(digest) } as PbftMessage);
+      if (from === self || !this.unsent.has(hash ^ self)) continue;
+      const vote = `${isProposal ? 'pre-prepare' : type.toUpperCase()} from ${id} for sequence number ${sequence}${view === undefined ? '' : ` in view ${view}`}`;
+      const { nowUs: timeUs } = this;
+      const breach = {
+        rule,
+        title: `${this.ids[self]} counts a ${vote}, which ${id} had not sent`,
+        nodes: [self, from],
+        timeUs,
+        story: [
+          this.told({ self, timeUs }, `counted a ${vote} with digest ${digest}`),
+          `${id} is honest, and had not sent that vote when it arrived.`,
+        ],
+      };
+      if (!this.inOrder) {
+        if (this.suspected.length < KEPT) this.suspected.push({ hash, from, breach });
+        continue;
+      }
+      this.report(breach);
       const isPrepared = this.engine.nodes[from]?.state.prepared.some(
         (own) => own.sequence === sequence && own.digest === digest,
       );
       if (type === 'Commit' && !isPrepared)
-        this.report({ rule: 'CommittedImpliesPrepared', title: `${title} or prepared`, nodes: [self, from], story });
+        this.report({ ...breach, rule: 'CommittedImpliesPrepared', title: `${breach.title} or prepared` });
     }
   }
 
+  private received({ from, to, type }: PbftMessage, hash: number): void {
+    const { sent, nodes } = this.engine;
+    if (type === 'Other' || sent.has(hash) || nodes[from]?.isTraitor) return;
+    if (this.unsent.size < KEPT) this.unsent.add(hash ^ to);
+  }
+
   protected mistakesIn(refusal: RefusedStep<Replica>, node: WatchedReplica): Mistake<SafetyRule>[] {
-    const { message } = node.current;
-    if (refusal.rule === RECEIVED_WAS_SENT && (message?.type === 'Prepare' || message?.type === 'Commit'))
-      this.forged.add([message.type, message.from, node.self, message.view, message.sequence, message.digest].join());
     // The check keeps no votes far above the watermarks, so they seem to be missing.
     const mayLackVotes = this.isBroken('WatermarksHold');
     return pbftMistakes(this.ids, this.mailboxes[node.self] as Mailbox, refusal, node).filter(
@@ -233,7 +274,14 @@ export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> 
   }
 
   properties(): JudgedProperty[] {
-    return pbftProperties(this.counts.executed, this.counts['views entered'], this.counts['checkpoints found stable']);
+    const { counts, engine, ids } = this;
+    const all = pbftProperties(counts.executed, counts['views entered'], counts['checkpoints found stable']);
+    if (engine.nodes.filter(({ isTraitor }) => isTraitor).length <= quorumsOf(ids.length).faulty) return all;
+    // Only the specification's invariant compares a new view with the commits before it, and it promises nothing then.
+    const lacks = 'there were more traitors than PBFT tolerates';
+    return all.map((each) =>
+      each.name === OF_PBFT.NewViewJustified.name ? { ...each, lacks: each.lacks ?? lacks } : each,
+    );
   }
 
   protected findings(): SafetyFindings {

@@ -340,6 +340,37 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     );
   });
 
+  it.each([
+    ['QuorumAuth', 'n1', 'PrePrepare'],
+    ['QuorumAuth', 'n3', 'Prepare'],
+    ['CommitAuthentic', 'n3', 'Commit'],
+  ])('%s: in trace files, %s never sent a %s that others count', async (rule, author, type) => {
+    const unsent = orders(4, { checkpoints: false }).filter(
+      ([by, step]) => by !== author || step.name !== 'Send' || (step.message as { type: string }).type !== type,
+    );
+    const brokenIf = async (last: Line) => {
+      const events = nodeByNode(eventsOf([...BEGINNING, ...unsent, last]));
+      return (await judgeEvents(events, false)).anomalies[0]?.kind;
+    };
+    expect(await brokenIf(turns(author, null))).toBe(rule);
+    expect(await brokenIf(turns(author))).toBeUndefined();
+    expect(await brokenIf(init(author, { stable: 2, digest: 'state 2', stateHash: 1002 }))).toBeUndefined();
+  });
+
+  it('NewViewJustified is not confirmed with more than f traitors', async () => {
+    const lacksWith = async (...traitors: string[]) => {
+      const { properties = [] } = await judge([
+        ...BEGINNING,
+        ...orders(4),
+        ...changesView(1, 4),
+        ...traitors.map((id) => turns(id)),
+      ]);
+      return properties.find(({ brokenBy }) => brokenBy?.includes('NewViewJustified'))?.lacks;
+    };
+    expect(await lacksWith('n1')).toBeUndefined();
+    expect(await lacksWith('n1', 'n2')).toBe('there were more traitors than PBFT tolerates');
+  });
+
   it('CommitAuthentic: a replica counts a COMMIT that it never received, or that was never sent', async () => {
     const lines = orders(4, { committing: ['n2'], checkpoints: false });
     const isCommit = (step: Line[1]) =>
@@ -443,8 +474,8 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
   });
 
   it('ViewMatch: a replica votes in a view that has not begun', async () => {
-    await breaks(['NoVoteAfterViewChange', 'ViewMatch'], accepts('n3', 1, 4));
-    await breaks(['NoVoteAfterViewChange', 'ViewMatch'], leaves('n3', 1), accepts('n3', 1, 4));
+    await breaks('ViewMatch', accepts('n3', 1, 4));
+    await breaks('ViewMatch', leaves('n3', 1), accepts('n3', 1, 4));
     await breaks('ViewMatch', ...multicast('n3', prepare('n3', 1, 4), []));
   });
 
