@@ -1,6 +1,7 @@
 import { entryAt, firstKnown } from '../../../../spec/log.js';
-import type { Entry } from '../../../../spec/raft/server.js';
+import { diskOf, durableIndexOf, type Entry, type Server, termAt } from '../../../../spec/raft/server.js';
 import { EpochLeaders } from '../../../core/contracts/quorum-facts.js';
+import type { BuiltInStep } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Witness, Witnesses } from '../../witnesses.js';
 import type { RaftFindings } from './rules.js';
@@ -23,6 +24,8 @@ export class LeadersAndCommits {
   private readonly commits = new Witnesses<Commit>();
   /** For each node: the index up to which its process's commits have been compared. */
   private readonly comparedTo: number[] = [];
+  /** For each node: the last entry on its disk when its process last installed a snapshot, if that entry was committed. */
+  private readonly underSnapshot: (Commit | undefined)[] = [];
 
   constructor(private readonly safety: RaftFindings) {}
 
@@ -53,12 +56,57 @@ export class LeadersAndCommits {
     });
   }
 
-  started({ self }: RaftNode, snapshotIndex: number): void {
+  /** Checks LogSurvivesRestart. The specification lets a snapshot that is not durable yet replace uncommitted entries. */
+  restarts(
+    { self, state }: RaftNode,
+    { snapshotIndex, log, joinedIndex = 0 }: BuiltInStep & { name: 'InitState' },
+  ): void {
+    const { safety } = this;
+    const [kept, end] = [this.underSnapshot[self], snapshotIndex + log.length];
+    this.underSnapshot[self] = undefined;
     this.comparedTo[self] = snapshotIndex;
+    if (!kept || end >= kept.index || end < durableIndexOf(state) || joinedIndex > (state.lostAt ?? 0)) return;
+    safety.report({
+      rule: 'LogSurvivesRestart',
+      title: `${safety.ids[self]} lost the durable entry ${kept.index} in a restart`,
+      nodes: [self],
+      story: [
+        this.told(kept),
+        `${safety.ids[self]} had synced that entry before it installed a snapshot.`,
+        safety.told(
+          { self, timeUs: safety.nowUs },
+          `restarted without the snapshot, and its log ended at index ${end}`,
+        ),
+      ],
+    });
   }
 
-  installed({ self }: RaftNode, index: number): void {
+  installs(node: RaftNode, index: number): void {
+    const { self } = node;
+    const { log } = diskOf(node.state);
+    const last = log.length <= index ? this.commits.at(log.length) : undefined;
+    const has = (some: Server['log']) => last && isSame(entryAt(some, last.index), last.entry);
+    if (has(log) && has(node.shown('log'))) this.underSnapshot[self] = last;
     this.comparedTo[self] = Math.max(index, this.comparedTo[self] ?? 0);
+  }
+
+  /** Checks LogMatching. It holds for any two logs, also of different times, so it needs no consistent cut. */
+  match(one: number, left: Server['log'], other: number, right: Server['log']): void {
+    const { safety } = this;
+    const first = Math.max(firstKnown(left), firstKnown(right));
+    let [index, differing] = [Math.min(left.length, right.length), first];
+    while (index >= first && termAt(left, index) !== termAt(right, index)) index--;
+    while (differing <= index && isSame(entryAt(left, differing), entryAt(right, differing) as Entry)) differing++;
+    if (differing > index) return;
+    const [id, otherId] = [safety.ids[one], safety.ids[other]];
+    const logs = one === other ? `an earlier and a later log of ${id}` : `logs of ${id} and ${otherId}`;
+    const had = (log: Server['log']) => `had ${describeEntry(differing, entryAt(log, differing) as Entry)}`;
+    safety.report({
+      rule: 'LogMatching',
+      title: `${logs} have the same term at index ${index}, but differ at index ${differing}`,
+      nodes: [one, other],
+      story: [`${id} ${had(left)}.`, safety.told({ self: other, timeUs: safety.nowUs }, had(right))],
+    });
   }
 
   /** Checks CommittedLogAppendOnly. The specification lets a follower obey a leader that lacks committed entries. */

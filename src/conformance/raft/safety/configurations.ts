@@ -77,7 +77,8 @@ export class ConfigurationChecker {
     const { safety } = this;
     const { ids } = safety;
     const holder = [node, ...safety.engine.nodes].find((each) => termAt(each.shown('log'), index) === term);
-    if (index === 0 || holder === undefined) return;
+    // If logs do not match, the same last entry does not imply the same configuration.
+    if (index === 0 || holder === undefined || safety.isBroken('LogMatching')) return;
     const due = configurationAt(holder.shown('log'), index) ?? this.first;
     const own = recorded ? this.translation.configuration(recorded) : everyone(holder.state);
     if (sameConfiguration(own, due)) return;

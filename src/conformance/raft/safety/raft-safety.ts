@@ -64,6 +64,8 @@ export class RaftSafety extends SafetyChecker<Server, RaftMessage, RaftRule> {
   private readonly stickiness: Stickiness;
   private readonly voters: Voter[] = [];
   private messages = 0;
+  /** The log of the node that is restarting, from before the restart. */
+  private earlierLog: Server['log'] = [];
 
   constructor(context: RaftSafetyContext) {
     const { nodes, stickToLeader, stickToLeaderUs, steadyClocks = false, leases = false, inOrder = false } = context;
@@ -83,6 +85,11 @@ export class RaftSafety extends SafetyChecker<Server, RaftMessage, RaftRule> {
 
   override finish(): void {
     this.timers?.finish();
+    // The engine takes no cut while a receipt lacks its send.
+    const logs = this.engine.nodes.map((node) => node.shown('log'));
+    for (const [one, left] of logs.entries())
+      for (const [other, right] of logs.entries())
+        if (one < other && !this.isBroken('LogMatching')) this.past.match(one, left, other, right);
   }
 
   beforeEvent(node: RaftNode): void {
@@ -96,10 +103,14 @@ export class RaftSafety extends SafetyChecker<Server, RaftMessage, RaftRule> {
     }
     const event = node.current.event as BuiltInStep;
     if (event.name === 'Append') this.past.appends(node, event.from);
-    else if (event.name === 'InitState')
+    else if (event.name === 'InitState') {
       this.configurations.restores(node, event.snapshotIndex, event.snapshotTerm, event.configuration);
-    else if (event.name === 'InstallSnapshot')
+      this.past.restarts(node, event);
+      this.earlierLog = node.shown('log');
+    } else if (event.name === 'InstallSnapshot') {
       this.configurations.restores(node, event.index, event.term, event.configuration);
+      this.past.installs(node, event.index);
+    }
   }
 
   afterEvent(node: RaftNode): void {
@@ -125,7 +136,7 @@ export class RaftSafety extends SafetyChecker<Server, RaftMessage, RaftRule> {
       case 'InitState':
         this.voters[self] = new Voter(this, node, this.stickiness);
         this.configurations.started(node);
-        past.started(node, event.snapshotIndex);
+        past.match(self, this.earlierLog, self, node.state.log);
         states.reached(self, event.snapshotIndex, event.stateHash, 'recovered');
         reads.forget(self);
         break;
@@ -136,7 +147,6 @@ export class RaftSafety extends SafetyChecker<Server, RaftMessage, RaftRule> {
         states.reached(self, event.index, event.stateHash, 'took');
         break;
       case 'InstallSnapshot':
-        past.installed(node, event.index);
         states.reached(self, event.index, event.stateHash, 'installed');
         break;
       case 'ReadRequest':

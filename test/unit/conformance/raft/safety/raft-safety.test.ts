@@ -14,6 +14,7 @@ import {
   entriesAfter,
   LEGAL,
   n2Leads,
+  snapshot,
   votes,
 } from '../judge-steps.js';
 import { append, durable, entry, init, judge, type Line, receive, send } from '../trace.js';
@@ -152,6 +153,44 @@ it.each<[string, string, Line[]]>([
   ],
 ])('%s: "%s"', async (rule, words, lines) => {
   expect((await after(...lines)).anomalies.find(({ kind }) => kind === rule)?.title).toContain(words);
+});
+
+describe('what no consistent cut shows', () => {
+  it('a node restarts with an altered entry that no other node has', async () => {
+    const synced = [append('n1', 1, 3, E3), durable('n1', 1, 'n1', 3)];
+    expect(await broken(...synced, n1Restarts({ log: [E1, E2, E3] }))).toEqual([]);
+    expect((await after(...synced, n1Restarts({ log: [E1, E2, entry(1, 13)] }))).anomalies).toMatchObject([
+      { kind: 'LogMatching', place: 'InitState', title: expect.stringContaining('an earlier and a later log of n1') },
+    ]);
+  });
+
+  it('an entry is altered on its way to a follower', async () => {
+    const arrivesAs = (arrived: typeof E3) => [
+      append('n1', 1, 3, E3),
+      receive('n2', 'n1', entriesAfter(1, 2, 1, [arrived], 1)),
+      append('n2', 1, 3, arrived),
+    ];
+    expect(await broken(...arrivesAs(E3))).toEqual([]);
+    expect(await broken(...arrivesAs(entry(1, 13)))).toEqual(['LogMatching']);
+  });
+
+  it('a node drops a committed entry before the snapshot that replaces it is durable', async () => {
+    const installs: Line[] = [
+      append('n1', 1, 3, E3),
+      ...hears('n2', 'n1', snapshot(1, 3, 1)),
+      ['n2', { name: 'InstallSnapshot', index: 3, term: 1, log: [] }],
+    ];
+    const restarts = (...log: (typeof E3)[]) => init('n2', { term: 1, votedFor: 'n1', log });
+    expect(await broken(...installs, restarts(E1, E2))).not.toContain('LogSurvivesRestart');
+    expect(await broken(...installs, restarts(E1))).toContain('LogSurvivesRestart');
+  });
+});
+
+it('a snapshot is not blamed for a configuration that a corrupt log lacks', async () => {
+  const configuration = { voters: ['n1', 'n2'] };
+  const recovers = init('n3', { term: 1, snapshotIndex: 2, snapshotTerm: 1, configuration });
+  expect(await broken(recovers)).toContain('SnapshotConfiguration');
+  expect(await broken(n1Restarts({ log: [entry(1, 5), E2] }), recovers)).not.toContain('SnapshotConfiguration');
 });
 
 it('LeaderStickiness lasts for the election timeout after a message from the leader', async () => {
