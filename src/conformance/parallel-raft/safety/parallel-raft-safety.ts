@@ -22,6 +22,8 @@ export class ParallelRaftSafety extends SafetyChecker<Node, Message, SafetyRule>
   private readonly states = new Witnesses<Witness & { readonly hash: number }>();
   /** `overtaking` counts the executions at which the node had not yet executed some earlier entry. */
   private readonly counts = { executions: 0, overtaking: 0, merges: 0 };
+  /** Whether two logs that continue the same merged log have differed. A commit then proves nothing about the leader. */
+  private haveDiverged = false;
 
   constructor(nodes: readonly NodeId[]) {
     super('parallel-raft-safety', nodes, SAFETY_RULES);
@@ -81,6 +83,18 @@ export class ParallelRaftSafety extends SafetyChecker<Node, Message, SafetyRule>
   private both(one: Witness, other: Witness, ifOne: string, ifTwo: string): string {
     const { ids } = this;
     return one.self === other.self ? `${ids[one.self]} ${ifOne}` : `${ids[one.self]} and ${ids[other.self]} ${ifTwo}`;
+  }
+
+  /** Executions are compared as they happen. The invariant would also blame a node that executes what it lacks. */
+  override awaits(invariant: string, of: 'state' | 'step'): boolean {
+    if (invariant === 'LogMatching') return !this.haveDiverged;
+    if (invariant === 'StateMachineSafety' || (invariant === 'LeaderCompleteness' && this.haveDiverged)) return false;
+    return super.awaits(invariant, of);
+  }
+
+  override violated(invariant: string, what: string, states: readonly (readonly [number, Node])[]): void {
+    if (invariant === 'LogMatching') this.haveDiverged = true;
+    else super.violated(invariant, what, states);
   }
 
   protected mistakesIn({ guard, node }: RefusedStep<Node>): Mistake<SafetyRule>[] {

@@ -29,3 +29,19 @@ it.each([
   } as const;
   expect(await violationsOf(start(0), { name: 'Send', to: 'n2', message }, start(snapshotIndex))).toEqual(expected);
 });
+
+it('a follower that commits an altered entry breaks no property until it executes that entry', async () => {
+  const [checker] = parallelRaftCheckers({ nodes: ['n1', 'n2'], inOrder: true }, { lookBehind: 4 });
+  const entries = (digest: number) => [{ index: 1, term: 1, digest, touches: [], conflicts: [] }];
+  const steps: [string, BuiltInStep][] = [
+    ['n1', start(0)],
+    ['n2', start(0)],
+    ['n1', { name: 'MergeLogs', term: 1, voters: ['n1', 'n2'], from: 1, entries: entries(7) }],
+    ['n2', { name: 'AdoptLog', term: 1, snapshot: null, from: 1, entries: entries(8) }],
+    ['n2', { name: 'CommitEntries', term: 1, indexes: [1] }],
+    ['n1', { name: 'ExecuteEntries', indexes: [1], stateHash: 1 }],
+    ['n2', { name: 'ExecuteEntries', indexes: [1], stateHash: 1 }],
+  ];
+  for (const [timeUs, [node, step]] of steps.entries()) checker.observe({ kind: 'trace', timeUs, node, ...step });
+  expect((await checker.conclude(1000)).anomalies).toMatchObject([{ kind: 'StateMachineSafety', fromUs: 6 }]);
+});
