@@ -25,6 +25,7 @@ import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
 import { readEventBatches } from '../../results/store/event-reader.js';
 import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { lostSnapshotSizes } from '../../results/store/upgrade/snapshot-sizes.js';
 import { applyReasons } from '../../results/verdict/apply-reasons.js';
 import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
 import { CUT_OFF_CHECK } from '../../results/verdict/cut-off-checks.js';
@@ -36,7 +37,6 @@ import { DETERMINISM_CHECK } from '../execution/determinism.js';
 import { REVISION } from '../record/revision.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
 import { type CheckedHistory, noOperationsError } from './checked-history.js';
-import { withoutLostSnapshotSizes } from './lost-snapshot-sizes.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
 import { openStoredRun, type StoredRun } from './stored-run.js';
 
@@ -85,8 +85,11 @@ export async function checkRecordedRun(
       yield [event];
     }
     if (!needsTrace || !hasTrace) return;
-    const trace = batchesOf(traceFile);
-    yield* record.upgradedFrom === 1 ? withoutLostSnapshotSizes(trace) : trace;
+    const upgrade = lostSnapshotSizes();
+    for await (const events of batchesOf(traceFile)) {
+      if (record.upgradedFrom === 1) for (const event of events) upgrade(event);
+      yield events;
+    }
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const judged = await checkEvents(recorded(), judging, budgetMs);

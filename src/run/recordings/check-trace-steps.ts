@@ -6,6 +6,7 @@ import { lackingFields, protocolCheckedBy, UnknownTraceNames } from '../../core/
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { lostSnapshotSizes } from '../../results/store/upgrade/snapshot-sizes.js';
 import type { TraceFiles } from './trace-files.js';
 
 export interface CheckedTrace extends TraceCheckResult {
@@ -48,9 +49,11 @@ export async function checkTraceSteps(
   const unknown = protocol && new UnknownTraceNames(protocol);
   const ofTrace = checkers.filter(({ reads }) => reads === 'trace');
   const groups = new Set<unknown>();
+  const upgrade = lostSnapshotSizes();
   let events = 0;
   await files.eachEvent((event, file, line) => {
     events++;
+    upgrade(event);
     unknown?.note(event, file, line);
     if (event.name === 'GroupStep' && groups.add(event.group).size > TRACE_LIMITS.groups) {
       const most = grouped(TRACE_LIMITS.groups);
