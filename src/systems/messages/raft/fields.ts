@@ -92,7 +92,8 @@ export function requestOfAnswer(list: readonly string[] | undefined, type: unkno
   return list.find((name) => stems.includes(normalizeName(name).replace(/(req|request|args)$/, '')));
 }
 
-const stemsOf = memoized((type) =>
+/** The names of the requests that a type may be named after. Empty if it is not named as an answer. */
+export const stemsOf = memoized((type) =>
   plainNamesOf(type).flatMap((name) =>
     ANSWERS.map(normalizeName).flatMap((end) => (name.endsWith(end) ? name.slice(0, -end.length) : [])),
   ),

@@ -1,6 +1,6 @@
 import type { PartialMessage } from 'assay/plugin';
 import { factsOfRaft, type RaftSaid } from '../../../core/history/raft/facts.js';
-import { type FieldFinder, normalizeName, wholeNumberIn } from './fields.js';
+import { type FieldFinder, normalizeName, stemsOf, wholeNumberIn } from './fields.js';
 import { isId } from './open-requests.js';
 import { isTimeoutNow } from './other-messages.js';
 import type { Written } from './traffic.js';
@@ -22,7 +22,7 @@ export function steeredFactsOf(written: Written, names: FieldFinder): RaftSaid |
   const granted = names.get(fields, 'RequestVoteResponse', 'granted');
   const term = Number(wholeNumberIn(names.get(fields, 'RequestVote', 'term'))) || 0;
   const preVote: PartialMessage =
-    isAnswer || answers || granted !== undefined
+    isAnswer || answers || granted !== undefined || stemsOf(String(body.type)).length > 0
       ? { type: 'RequestVoteResponse', preVote: true, term, granted: Boolean(granted) }
       : { type: 'RequestVote', preVote: true, term };
   return factsOfRaft(preVote, group);
