@@ -72,10 +72,11 @@ function ofTrace(event: TraceEvent, { number: id, timeUs: sentUs }: TraceLine): 
   if (step.name !== 'Send' && step.name !== 'Receive') return { kind: 'step', event };
   const [from, to] = step.name === 'Send' ? [event.node, step.to] : [step.from, event.node];
   if (typeof from !== 'string' || typeof to !== 'string') return undefined;
-  const { type, rpcNumber } = Object(step.message);
+  const { type, rpcNumber, entries, lastEntries: _, entryCount = entries?.length, ...rest } = Object(step.message);
   const fields = event.name === 'GroupStep' ? { group: event.group, message: step.message } : (step.message ?? null);
-  // In a trace of the network, the arrival of entries does not repeat them, but has their request's number.
-  const key = JSON.stringify([from, to, type === 'AppendEntries' ? (rpcNumber ?? fields) : fields]);
+  // The arrival of Raft's entries need not repeat them.
+  const same = type === 'AppendEntries' ? [Object(fields).group, rpcNumber ?? [entryCount, rest]] : fields;
+  const key = JSON.stringify([from, to, same]);
   if (step.name === 'Receive') return { kind: 'arrived', key };
   return {
     kind: 'sent',

@@ -75,3 +75,12 @@ it('reads the messages of Raft groups, and keeps the groups apart', async () => 
     [1100, 1200],
   ]);
 });
+
+it.each([[[]], [[{ term: 1 }]]])('pairs the entries %j with an arrival that only counts them', async (entries) => {
+  const request = { type: 'AppendEntries', term: 1 };
+  const events = [
+    { ...send(1000), message: { ...request, entries, leaderCommit: 3 } },
+    { ...receive(1200), message: { ...request, entryCount: entries.length, leaderCommit: 3 } },
+  ];
+  expect(await timesOf(1000, events)).toEqual([[1000, 1200]]);
+});
