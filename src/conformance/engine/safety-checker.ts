@@ -1,7 +1,7 @@
 import type { Addressed, Rule } from '../../../spec/specification.js';
 import type { Anomaly, Checker } from '../../core/contracts/checker.js';
 import { conformanceOf } from '../../core/contracts/judged-properties.js';
-import type { JudgedProperty } from '../../core/contracts/property.js';
+import type { JudgedProperty, Property } from '../../core/contracts/property.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -12,11 +12,15 @@ import type { EventHooks, WatchedNode } from './event-hooks.js';
 import { type RefusedStep, type RefusedSteps, ruleInWords } from './refusals.js';
 import type { SentMessages } from './sent-messages.js';
 
+/** Why cuts are skipped. */
+export const UNRECORDED_SENDS = 'the nodes did not record all messages that they sent';
+
 /** The part of the engine that a {@link SafetyChecker} reads. */
 export interface WatchedEngine<Node, Message extends Addressed> {
   readonly nodes: readonly WatchedNode<Node, Message>[];
   readonly refusals: RefusedSteps<Node, Message>;
   readonly sent: Pick<SentMessages<Message>, 'has'>;
+  readonly hasSkippedLastCut: boolean;
   readonly events: number;
   readonly failure: string | undefined;
   observe(event: RunEvent, through: string): void;
@@ -123,6 +127,12 @@ export abstract class SafetyChecker<Node, Message extends Addressed, Name extend
       ...this.properties().map((each) => ({ ...each, evidence: { ...each.evidence, count: 0 }, lacks: undefined })),
       { ...conformanceOf(steps), lacks },
     ];
+  }
+
+  /** For a property that only a state invariant checks: it earns no tick unless the cluster's last state is known. */
+  protected confirmedByCuts(properties: readonly JudgedProperty[], { name }: Property): JudgedProperty[] {
+    const lacks = this.engine.hasSkippedLastCut ? UNRECORDED_SENDS : undefined;
+    return properties.map((each) => (each.name === name ? { ...each, lacks: each.lacks ?? lacks } : each));
   }
 
   get hasViolation(): boolean {

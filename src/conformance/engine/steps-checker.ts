@@ -8,6 +8,7 @@ import { foreignEventsReason, missingStartsReason, verdictOnTrace } from '../ver
 import { ViolationCollector } from '../violations.js';
 import { Engine } from './engine.js';
 import type { EngineOptions } from './engine-options.js';
+import { UNRECORDED_SENDS } from './safety-checker.js';
 
 export interface StepsOptions<Node, Message extends Addressed, Shared> extends EngineOptions<Node, Message, Shared> {
   /** The checker's name: `raft-steps`. */
@@ -148,8 +149,7 @@ function invariantsAsProperties<Node, Message extends Addressed, Shared>(
     brokenBy: [name],
     ...(lacks !== undefined && { lacks }),
   });
-  const lacks =
-    invariants.cuts === 0 || hasSkippedLastCut ? 'the nodes did not record all messages that they sent' : undefined;
+  const lacks = invariants.cuts === 0 || hasSkippedLastCut ? UNRECORDED_SENDS : undefined;
   return [
     ...specification.invariants.map((rule) => judged(rule, { count: invariants.cuts, unit: 'state' }, lacks)),
     ...specification.stepInvariants.map((rule) => judged(rule, { count: schedule.steps, unit: 'step' })),

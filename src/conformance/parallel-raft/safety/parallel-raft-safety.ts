@@ -2,6 +2,7 @@ import { type Entry, entryOf, sameEntry } from '../../../../spec/parallel-raft/e
 import type { Message } from '../../../../spec/parallel-raft/messages.js';
 import type { Node } from '../../../../spec/parallel-raft/node.js';
 import type { JudgedProperty } from '../../../core/contracts/property.js';
+import { OF_PARALLEL_RAFT } from '../../../core/contracts/property-catalogue.js';
 import { parallelRaftProperties } from '../../../core/contracts/trace-properties.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
@@ -103,7 +104,8 @@ export class ParallelRaftSafety extends SafetyChecker<Node, Message, SafetyRule>
   }
 
   properties(): JudgedProperty[] {
-    return parallelRaftProperties(this.counts.merges, this.counts.executions);
+    const all = parallelRaftProperties(this.counts.merges, this.counts.executions);
+    return this.confirmedByCuts(all, OF_PARALLEL_RAFT.LeaderCompleteness);
   }
 
   protected findings(): SafetyFindings {

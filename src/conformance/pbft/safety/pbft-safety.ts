@@ -276,7 +276,8 @@ export class PbftSafety extends SafetyChecker<Replica, PbftMessage, SafetyRule> 
   properties(): JudgedProperty[] {
     const { counts, engine, ids } = this;
     const all = pbftProperties(counts.executed, counts['views entered'], counts['checkpoints found stable']);
-    if (engine.nodes.filter(({ isTraitor }) => isTraitor).length <= quorumsOf(ids.length).faulty) return all;
+    if (engine.nodes.filter(({ isTraitor }) => isTraitor).length <= quorumsOf(ids.length).faulty)
+      return this.confirmedByCuts(all, OF_PBFT.NewViewJustified);
     // Only the specification's invariant compares a new view with the commits before it, and it promises nothing then.
     const lacks = 'there were more traitors than PBFT tolerates';
     return all.map((each) =>

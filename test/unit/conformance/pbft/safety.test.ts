@@ -357,6 +357,15 @@ describe('violations that pbft-safety reports, and similar steps that it accepts
     expect(await brokenIf(init(author, { stable: 2, digest: 'state 2', stateHash: 1002 }))).toBeUndefined();
   });
 
+  it('NewViewJustified is not confirmed if the last state of the whole cluster is unknown', async () => {
+    const lines = [...BEGINNING, ...orders(4), ...changesView(1, 4)];
+    const withoutSends = lines.filter(([node, step]) => node !== 'n4' || step.name !== 'Send');
+    const { properties = [] } = await judge(withoutSends, false);
+    const row = properties.find(({ brokenBy }) => brokenBy?.includes('NewViewJustified'));
+    expect(row?.evidence.count).toBeGreaterThan(0);
+    expect(row?.lacks).toBe('the nodes did not record all messages that they sent');
+  });
+
   it('NewViewJustified is not confirmed with more than f traitors', async () => {
     const lacksWith = async (...traitors: string[]) => {
       const { properties = [] } = await judge([
