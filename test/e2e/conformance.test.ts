@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CONFORMANCE_CASES } from '../../src/scenarios/conformance/index.js';
-import { temporaryFolder } from '../support/program.js';
+import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
 const NAME = CONFORMANCE_CASES[0]?.name as string;
@@ -57,7 +57,8 @@ it('a scenario whose script stalls is unknown, and names the step', async () => 
 });
 
 it('a scenario with a wrong script is refused with its own line, and with none of Assay', async () => {
-  const { stderr } = await quickAssay(folderWithScript('S1 explodes'), ['run', 'raft', '--scenario', 'mine']);
+  // In the test's process, the stack would have the test's lines too.
+  const { stderr } = await assay(folderWithScript('S1 explodes'), ['run', 'raft', '--scenario', 'mine']);
   expect(stderr.match(/^ +at .*/gm)).toEqual([expect.stringContaining('mine.ts')]);
 });
 

@@ -252,7 +252,13 @@ export function linesOfWays(text: string): string[][] {
  * @throws AssayError `bad-option` for a line that is no step, and for a way without steps
  */
 export function parseScripts(text: string): Script[] {
-  return [...knownScripts(text)];
+  try {
+    return [...knownScripts(text)];
+  } catch (error) {
+    // A stack has ten frames, and must reach the user's line that has the script.
+    Error.captureStackTrace(error as Error, parseScripts);
+    throw error;
+  }
 }
 
 /** A campaign reads the same scripts each time that it plans a run. */

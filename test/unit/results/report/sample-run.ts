@@ -1,6 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
+import { conformanceOf, consistencyProperties } from '../../../../src/core/contracts/judged-properties.js';
+import { raftProperties } from '../../../../src/core/contracts/trace-properties.js';
 import { encodeEvent } from '../../../../src/core/history/codec.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
@@ -350,6 +352,7 @@ function checksFor(
           ]
         : [],
     facts: { model: 'cas-register', operations: invoked, acknowledged: counts.ok, keys: 5, statesVisited: 48_211 },
+    properties: consistencyProperties('linearizable', invoked),
   };
   const safety: CheckResult = {
     checker: 'raft-safety',
@@ -357,6 +360,7 @@ function checksFor(
     summary: 'All five safety properties of Raft hold over the whole trace.',
     anomalies: [],
     facts: { events: 41_030, leaders: 7 },
+    properties: [...raftProperties(7, 0), conformanceOf(0)],
   };
   const availability: CheckResult = {
     checker: 'availability',

@@ -65,5 +65,5 @@ it('tells the checkers of a trace of each fault, so that a cut follows it, also 
   }
   const [, again] = await checkEvents([events], checkers(), 1000);
   const [, without] = await checkEvents([trace], checkers(), 1000);
-  expect([await live[1].conclude(1000), again, without].map((result) => result?.facts.cuts)).toEqual([3, 3, 2]);
+  expect([await live[1].conclude(1000), again, without].map((result) => result?.facts.cuts)).toEqual([4, 4, 3]);
 });
