@@ -53,11 +53,6 @@ for (const sources of ['systems/libraries', 'systems/programs', 'guests/go/overl
   });
 }
 cpSync('src/conformance/tla/bridge/bridge.jar', 'dist/src/conformance/tla/bridge/bridge.jar');
-// Users' scripts name the examples by these paths, which the manual used to give. With new times, the copies would
-// look like a change of the sources, and each run of the tests would build again.
-for (const example of ['go/example', 'lock-step/examples']) {
-  cpSync(`src/guests/${example}`, `src/backends/sim/guests/${example}`, { recursive: true, preserveTimestamps: true });
-}
 // Users' scripts and stored replay commands name `assay-raft-node` by this path.
 mkdirSync('dist/src/node/maelstrom', { recursive: true });
 writeFileSync('dist/src/node/maelstrom/main.js', "#!/usr/bin/env node\nimport '../../cli/raft-node/main.js';\n");

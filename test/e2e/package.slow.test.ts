@@ -80,9 +80,7 @@ describe('installing Assay', () => {
     await install(folder);
     const filesOf = (path: string) => readdirSync(join(folder, 'node_modules/assay', path), { recursive: true }).sort();
     expect(filesOf('src/guests/go/example')).toEqual(expect.arrayContaining(['go.mod', 'cmd/server/main.go']));
-    for (const example of ['guests/go/example', 'guests/lock-step/examples']) {
-      expect(filesOf(`src/backends/sim/${example}`)).toEqual(filesOf(`src/${example}`));
-    }
+    expect(filesOf('src/guests/lock-step/examples')).not.toEqual([]);
     const examples = ['paxos/paxos.ts', 'paxos/Paxos.tla', 'traced-raft.mjs'];
     expect(filesOf('src/manual/examples')).toEqual(expect.arrayContaining(examples));
 

@@ -36,7 +36,7 @@ function checkout(): { readonly folder: string; readonly commit: string } {
 it('a checkout names its commit, also after npm and the build have written into it', () => {
   const { folder, commit } = checkout();
   const { hash } = buildOfSources(folder);
-  for (const file of ['package-lock.json', 'dist/main.js', 'src/backends/sim/guests/a.go']) write(folder, file, '');
+  for (const file of ['package-lock.json', 'dist/main.js']) write(folder, file, '');
   expect(buildOfSources(folder)).toEqual({ version: `2.3.4+${commit}`, hash });
 });
 
