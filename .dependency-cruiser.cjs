@@ -283,7 +283,12 @@ module.exports = {
         pathNot: '^src/results/report/app/|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
       },
       // The build puts these into chunks.
-      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false, pathNot: '/(sax|smol-toml|xmlbuilder)/' },
+      to: {
+        dependencyTypes: ['npm-dev'],
+        dependencyTypesNot: ['type-only'],
+        dynamic: false,
+        pathNot: '/(sax|smol-toml|xmlbuilder)/',
+      },
     },
   ],
   options: {
