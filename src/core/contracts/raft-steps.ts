@@ -255,9 +255,8 @@ export function parseScripts(text: string): Script[] {
   try {
     return [...knownScripts(text)];
   } catch (error) {
-    // A stack has ten frames, and must reach the user's line that has the script.
-    Error.captureStackTrace(error as Error, parseScripts);
-    throw error;
+    // Thrown anew, because a stack has ten frames, and must reach the user's line that has the script.
+    throw error instanceof AssayError ? new AssayError('bad-option', error.message, error.wayOut) : error;
   }
 }
 

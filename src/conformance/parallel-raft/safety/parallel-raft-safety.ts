@@ -105,7 +105,11 @@ export class ParallelRaftSafety extends SafetyChecker<Node, Message, SafetyRule>
 
   properties(): JudgedProperty[] {
     const all = parallelRaftProperties(this.counts.merges, this.counts.executions);
-    return this.confirmedByCuts(all, OF_PARALLEL_RAFT.LeaderCompleteness);
+    const { LeaderCompleteness } = OF_PARALLEL_RAFT;
+    const lacks = this.haveDiverged ? "the nodes' logs had diverged" : undefined;
+    return this.confirmedByCuts(all, LeaderCompleteness).map((each) =>
+      each.name === LeaderCompleteness.name ? { ...each, lacks: each.lacks ?? lacks } : each,
+    );
   }
 
   protected findings(): SafetyFindings {

@@ -8,7 +8,8 @@ export function lostSnapshotSizes(): (event: RunEvent) => void {
   const stored = new Set<unknown>();
   return (event) => {
     const { message } = Object('step' in event ? event.step : event);
-    if (message?.type === 'InstallSnapshot' && /^1\d characters$/.test(message.data)) stored.add(message.data);
+    const isWhole = message?.type === 'InstallSnapshot' && message.done && message.offset === 0;
+    if (isWhole && /^1\d characters$/.test(message.data)) stored.add(message.data);
     if (message?.type !== 'InstallSnapshotResponse' || !message.installed) return;
     if (stored.has(`${`${message.nextOffset} characters`.length} characters`)) message.nextOffset = 0;
   };
