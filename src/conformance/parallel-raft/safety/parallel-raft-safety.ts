@@ -108,7 +108,7 @@ export class ParallelRaftSafety extends SafetyChecker<Node, Message, SafetyRule>
     const { LeaderCompleteness } = OF_PARALLEL_RAFT;
     const lacks = this.haveDiverged ? "the nodes' logs had diverged" : undefined;
     return this.confirmedByCuts(all, LeaderCompleteness).map((each) =>
-      each.name === LeaderCompleteness.name ? { ...each, lacks: each.lacks ?? lacks } : each,
+      each.name === LeaderCompleteness.name ? { ...each, lacks: lacks ?? each.lacks } : each,
     );
   }
 

@@ -43,5 +43,7 @@ it('a follower that commits an altered entry breaks no property until it execute
     ['n2', { name: 'ExecuteEntries', indexes: [1], stateHash: 1 }],
   ];
   for (const [timeUs, [node, step]] of steps.entries()) checker.observe({ kind: 'trace', timeUs, node, ...step });
-  expect((await checker.conclude(1000)).anomalies).toMatchObject([{ kind: 'StateMachineSafety', fromUs: 6 }]);
+  const { anomalies, properties = [] } = await checker.conclude(1000);
+  expect(anomalies).toMatchObject([{ kind: 'StateMachineSafety', fromUs: 6 }]);
+  expect(properties.find(({ name }) => name === 'Leader Completeness')?.lacks).toBe("the nodes' logs had diverged");
 });
